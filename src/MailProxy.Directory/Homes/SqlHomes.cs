@@ -47,7 +47,10 @@ internal sealed class SqlHomes(HomeOptions options, SqlDialect dialect, string f
 
                 if (rows > (isTrial ? 0 : 1))
                 {
-                    throw new IOException($"Homes:Query would change {rows} rows for {change.User}, so it was rolled back");
+                    throw new IOException(dialect == SqlDialect.MySql
+                        ? $"Homes:Query changed {rows} rows for {change.User}. Only a table with transactions (InnoDB) takes that back. "
+                            + "With MyISAM or Aria the rows stay changed: correct their homes, and the query"
+                        : $"Homes:Query would change {rows} rows for {change.User}, so it was rolled back");
                 }
 
                 if (rows == 0)

@@ -89,6 +89,15 @@ public sealed class HomeWriterTests : IDisposable
         var sql = await server.CreateAsync(SqlSchema.Migration(SqlDialect.MySql) + SqlRig.Users("", "TRUE") + "GRANT UPDATE (home) ON users TO mailproxy");
         await WritesOnlyOverTheExpectedHomeAsync(
             new() { Write = "mysql", ConnectionString = sql.ConnectionString, PasswordFile = sql.PasswordFile }, new() { Provider = "mysql", Sql = sql });
+
+        sql = await server.CreateAsync(
+            "CREATE TABLE plain (name TEXT, home TEXT) ENGINE=MyISAM; INSERT INTO plain VALUES ('a', NULL), ('b', NULL);"
+            + "GRANT SELECT, UPDATE ON plain TO mailproxy");
+        var query = "UPDATE plain SET home = @home WHERE name = @user OR home IS NULL";
+        var careless = Writer(new() { Write = "mysql", ConnectionString = sql.ConnectionString, PasswordFile = sql.PasswordFile, Query = query }, new());
+        var error = await Assert.ThrowsAsync<IOException>(() => careless.WriteAsync([new(Alice, "store-2", null)], default));
+        Assert.Contains("With MyISAM or Aria the rows stay changed", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("rolled back", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
