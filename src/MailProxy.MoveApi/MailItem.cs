@@ -37,7 +37,9 @@ public abstract record MailItem
     /// <summary>False if the item's JSON lacked a member, or had a value that no store writes.</summary>
     internal bool IsWhole() => this switch
     {
-        MailboxItem item => item is { User: not null, Name: not null } && Enum.IsDefined(item.SpecialUse) && item.Uidls is not { IsValid: false },
+        MailboxItem item => item is { User: not null, Name: not null } && Enum.IsDefined(item.SpecialUse) && item.Uidls is not { IsValid: false }
+            && item.Origin is null or { Store: not null, Id: not null }
+            && item.Departure is null or { Move: not null, To: { Store: not null, Host: not null } },
         MessageItem item => AreFlags(item.Flags, item.Keywords),
         SubscriptionsItem item => item is { User: not null, Names: not null } && item.Names.All(name => name is not null),
         ScriptsItem item => item is { User: not null, Scripts: not null },
@@ -65,7 +67,20 @@ public sealed record MailboxItem(string User, string Name, SpecialUse SpecialUse
 
     /// <summary>True if a later import may bring more messages with the next UIDs, as the second pass over a Maildir does.</summary>
     public bool? MayGrow { get; init; }
+
+    /// <summary>In a backup: the store that wrote it. Versions up to commit e2ebe377 wrote none.</summary>
+    public BackupOrigin? Origin { get; init; }
+
+    /// <summary>In a restore: where the user lives now, if that is another store.</summary>
+    public Departure? Departure { get; init; }
 }
+
+/// <param name="Id">The id of the store's data folder.</param>
+/// <param name="IsWhole">False if the backup is of one user.</param>
+public sealed record BackupOrigin(string Store, string Id, bool IsWhole);
+
+/// <param name="Move">The id of the move that took the user away, as far as it is known.</param>
+public sealed record Departure(string Move, FenceTarget To);
 
 /// <param name="HasCrlf">False if the content may have bare line feeds, as files on Unix have.</param>
 public sealed record MessageItem(uint Uid, MessageFlags Flags, IReadOnlyList<string> Keywords, DateTimeOffset InternalDate, bool HasCrlf = true) : MailItem;

@@ -24,6 +24,9 @@ public sealed class TransferCounts
     /// <summary>The number of older messages whose checksums were recorded.</summary>
     public long Recorded { get; set; }
 
+    /// <summary>The number of users whose mail was restored as an old copy, because they live at another store now.</summary>
+    public long OldCopies { get; set; }
+
     /// <summary>The messages that were passed over.</summary>
     public List<DamagedItem> Damaged { get; } = [];
 
@@ -47,7 +50,7 @@ public sealed class TransferCounts
                 return true;
             case ProgressItem { Counts: var own }:
                 (Mailboxes, Messages, Octets, Skipped) = (own.Mailboxes, own.Messages, own.Octets, own.Skipped);
-                (Renumbered, Healed, Recorded) = (own.Renumbered, own.Healed, own.Recorded);
+                (Renumbered, Healed, Recorded, OldCopies) = (own.Renumbered, own.Healed, own.Recorded, own.OldCopies);
                 return true;
             default:
                 return false;

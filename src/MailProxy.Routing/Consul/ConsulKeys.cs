@@ -68,6 +68,9 @@ internal sealed record ConsulKeys(string Prefix)
 
     public string Pair(string store) => $"{Prefix}/pairs/{store}";
 
+    /// <summary>The key with the id of the data folder from which a reference store serves.</summary>
+    public string Identity(string store) => $"{Prefix}/identities/{store}";
+
     public string Pin(string user) => Pins + user;
 
     /// <summary>The key with the table that assigns the store's users to its servers.</summary>

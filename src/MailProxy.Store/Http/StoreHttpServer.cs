@@ -62,6 +62,7 @@ public sealed class StoreHttpServer : IAsyncDisposable
         if (moves is not null)
         {
             new MoveRoutes(moves, access, loggers.CreateLogger<StoreMoves>()).Map(_application);
+            _application.MapGet(MovedUsers.Route, context => MovedUsers.Answer(context, moves.Engine.Parts, access).ExecuteAsync(context));
         }
     }
 

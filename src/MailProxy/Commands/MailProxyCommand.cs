@@ -45,7 +45,7 @@ internal static class MailProxyCommand
             CreateProxy(),
             NodeCommand.Create<StoreConfig>(
                 "store", "Run one reference store node, or work on its mail.", PairedStoreHost.StartAsync,
-                StoreBackupCommand.CreateBackup(), StoreBackupCommand.CreateRestore(), StoreArchiveCommand.Create(),
+                StoreBackupCommand.Create(), StoreRestoreCommand.Create(), StoreAdoptCommand.Create(), StoreArchiveCommand.Create(),
                 StoreConvertCommand.Create(), StoreImportCommand.Create(), StorePromoteCommand.Create(), StoreRepairCommand.CreateVerify(),
                 StoreRepairCommand.CreateRepair()),
             CheckCommand.Create(),

@@ -8,17 +8,46 @@ internal static class StoreArchiveCommand
 {
     public static Command Create()
     {
-        var user = new Argument<string>("USER") { Description = "The user, as local@domain." };
+        var user = new Argument<string?>("USER")
+        {
+            Description = "The user, as local@domain. With --rebuild, leave it out for all users.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var since = TimeOption("--since", "Only messages from this time on, e.g. 2026-03-01 or 2026-03-01T14:00. Without a zone, the time is UTC.");
         var until = TimeOption("--until", "Only messages before this time.");
         var save = new Option<DirectoryInfo?>("--save") { Description = "Write each message to a file in this folder." };
+        var rebuild = new Option<bool>("--rebuild") { Description = "Add what the bucket has to the store's list, as after the loss of a disk." };
+        var expire = new Option<bool>("--expire") { Description = "With --rebuild: let Store:Archive:Keep delete what is found, whichever store uploaded it." };
+        var command = new Command("archive", "List the messages that a user got, even if the user has deleted them.")
+        {
+            user, since, until, save, rebuild, expire,
+        };
+        command.Validators.Add(result =>
+        {
+            var isRebuild = result.GetValue(rebuild);
+            if (isRebuild && new Option[] { since, until, save }.Any(option => result.GetResult(option) is { Implicit: false }))
+            {
+                result.AddError("--rebuild does not go with --since, --until or --save.");
+            }
+
+            if (!isRebuild && (result.GetValue(user) is null || result.GetValue(expire)))
+            {
+                result.AddError("Name a user, or give --rebuild. --expire needs --rebuild.");
+            }
+        });
         return StoreDataCommand.With(
-            new Command("archive", "List the messages that a user got, even if the user has deleted them.") { user, since, until, save },
+            command,
             async (parsed, config, counts, logger, stop) =>
             {
+                if (parsed.GetValue(rebuild))
+                {
+                    var wish = new MailRequest(MailRequestKind.RebuildArchive, parsed.GetValue(user), Expires: parsed.GetValue(expire));
+                    return await RebuildAsync(config, wish, counts, logger, stop);
+                }
+
                 var folder = parsed.GetValue(save);
                 var request = new MailRequest(
-                    folder is null ? MailRequestKind.ListArchive : MailRequestKind.ReadArchive, parsed.GetRequiredValue(user),
+                    folder is null ? MailRequestKind.ListArchive : MailRequestKind.ReadArchive, parsed.GetValue(user),
                     parsed.GetValue(since) ?? DateTimeOffset.UnixEpoch, parsed.GetValue(until) ?? DateTimeOffset.MaxValue);
                 await using var desk = await StoreDataCommand.OpenDeskAsync(config, addsMail: false, logger, stop);
                 var found = new List<ArchivedItem>();
@@ -34,6 +63,19 @@ internal static class StoreArchiveCommand
                     : Text(found) + $"\n{StoreDataCommand.Describe(counts)}{(folder is null ? "" : $", saved in {folder}")}.");
                 return null;
             });
+    }
+
+    private static async Task<string> RebuildAsync(StoreConfig config, MailRequest request, TransferCounts counts, ILogger logger, CancellationToken stop)
+    {
+        await using var desk = await StoreDataCommand.OpenDeskAsync(config, addsMail: true, logger, stop);
+        await desk.ReadAsync(request, stop).CountAsync(counts.TryNote, stop);
+        var result = $"Added to the archive's list: {StoreDataCommand.Describe(counts)}.";
+        if (request.Expires || counts.Messages == 0 || config.Store.Archive.Keep == TimeSpan.Zero)
+        {
+            return result;
+        }
+
+        return result + "\nStore:Archive:Keep does not delete them, because some may be another store's. To let it, run the command again with --expire.";
     }
 
     private static async Task SaveAsync(ArchivedItem message, DirectoryInfo folder, CancellationToken stop)

@@ -5,10 +5,10 @@ using MailProxy.Store.Engine.Transfer;
 
 namespace MailProxy.Commands;
 
-/// <summary><c>mailproxy store backup FILE</c> and <c>mailproxy store restore FILE</c>. See docs/store-care.md.</summary>
+/// <summary><c>mailproxy store backup FILE</c>. See docs/store-care.md.</summary>
 internal static class StoreBackupCommand
 {
-    public static Command CreateBackup()
+    public static Command Create()
     {
         var file = new Argument<string>("FILE") { Description = "The tar file, or - for standard output. An old file is replaced at the end." };
         var user = new Option<string?>("--user") { Description = "Only this user's mail." };
@@ -31,32 +31,6 @@ internal static class StoreBackupCommand
             });
     }
 
-    public static Command CreateRestore()
-    {
-        var file = new Argument<string>("FILE") { Description = "A backup, or - for standard input." };
-        var user = new Option<string?>("--user") { Description = "Only this user's mail." };
-        return StoreDataCommand.With(
-            new Command("restore", "Add the mail of a backup that the store lacks. Nothing is deleted.") { file, user },
-            async (parsed, config, counts, logger, stop) =>
-            {
-                var path = parsed.GetRequiredValue(file);
-                await using var input = OpenInput(path);
-                await using var desk = await StoreDataCommand.OpenDeskAsync(config, addsMail: true, logger, stop);
-                var (wanted, current) = (parsed.GetValue(user), "");
-                await desk.ImportAsync(MailTar.ReadAsync(input, null, Array.MaxLength, stop).Where(IsWanted), counts, stop);
-                return counts.Mailboxes > 0 || wanted is null
-                    ? StoreDataCommand.DescribeAdded("Restored", counts) : throw new IOException($"The backup has no mail of {wanted}.");
-
-                bool IsWanted(MailItem item)
-                {
-                    current = item.OwnerOr(current);
-                    return wanted is null || item is ProblemItem || wanted.Equals(current, StringComparison.OrdinalIgnoreCase);
-                }
-            });
-    }
-
-    public static Stream OpenInput(string path) => path == "-" ? new BufferedStream(Console.OpenStandardInput(), 64 * 1024) : File.OpenRead(path);
-
     // The old backup may have the last good copies of the damaged messages. Its new name depends on which these are, so that each night does not add a file.
     private static void KeepOldBackup(string path, TransferCounts counts)
     {
@@ -73,6 +47,12 @@ internal static class StoreBackupCommand
         }
     }
 
+    private static string NameToKeep(string path)
+    {
+        var name = string.Create(CultureInfo.InvariantCulture, $"{path}.kept-{File.GetLastWriteTimeUtc(path):yyyyMMdd-HHmmss}");
+        return Enumerable.Range(1, int.MaxValue).Select(number => number == 1 ? name : $"{name}-{number}").First(free => !Path.Exists(free));
+    }
+
     // The backup gets its final file name only when it is complete and safely on disk. So a failed backup does not replace a good one.
     private static async Task WriteFileAsync(IAsyncEnumerable<MailItem> items, string path, DateTime? rebuilt, TransferCounts counts, CancellationToken stop)
     {
@@ -83,11 +63,12 @@ internal static class StoreBackupCommand
 
         var draft = path + ".incomplete";
         File.Delete(draft);
+        var (earlier, hasItsUser) = (await BackupSummary.ReadAsync(path, stop), false);
         try
         {
             await using (var output = StoreDataCommand.CreatePrivate(draft))
             {
-                await MailTar.WriteAsync(items, output, counts, stop);
+                await MailTar.WriteAsync(items.Select(Watch), output, counts, stop);
                 output.Flush(flushToDisk: true);
             }
 
@@ -103,11 +84,24 @@ internal static class StoreBackupCommand
                 await Console.Error.WriteLineAsync($"The earlier backup may have what the last repair could not save. It is kept as {kept}.");
             }
 
+            if (File.Exists(path) && earlier.ReasonToKeep(await BackupSummary.ReadAsync(draft, stop), hasItsUser) is { } reason)
+            {
+                var kept = NameToKeep(path);
+                File.Move(path, kept);
+                await Console.Error.WriteLineAsync($"The earlier backup {reason}. It is kept as {kept}.");
+            }
+
             File.Move(draft, path, overwrite: true);
         }
         finally
         {
             File.Delete(draft);
+        }
+
+        MailItem Watch(MailItem item)
+        {
+            hasItsUser |= item is MailboxItem mailbox && mailbox.User == earlier.First?.User;
+            return item;
         }
     }
 }

@@ -1,4 +1,5 @@
 using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Identity;
 using MailProxy.Store.Pairs;
 
 namespace MailProxy.Commands;
@@ -21,6 +22,11 @@ internal static class StorePromoteCommand
                 StoreDataCommand.RequireOwner(config.Store);
                 using var book = new ConsulPairBook(config);
                 await PairedStoreHost.Waiting(config, null, book, logger).PromoteAsync(stop);
+                if (await StoreAdoptCommand.TryReadAsync(config, stop) is { Id: { } recorded })
+                {
+                    await FolderIdentity.AdoptAsync(config.Store, config.Node.Name, recorded, logger, stop);
+                }
+
                 return $"This node serves {config.Node.Name} when you start it. If the other node comes back, it sets aside the mail that only it has.";
             });
     }

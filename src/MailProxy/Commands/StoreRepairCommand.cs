@@ -45,7 +45,7 @@ internal static class StoreRepairCommand
                 List<TransferCounts> steps = [];
                 foreach (var path in paths)
                 {
-                    await using var input = StoreBackupCommand.OpenInput(path);
+                    await using var input = StoreRestoreCommand.OpenInput(path);
                     await using var desk = await StoreDataCommand.OpenDeskAsync(config, addsMail: true, logger, stop);
                     steps.Add(new());
                     await desk.HealAsync(MailTar.ReadAsync(input, null, Array.MaxLength, stop), steps[^1], stop);

@@ -35,6 +35,7 @@ internal sealed class StoreHost : INode
     private CertificateWatch? _certificates;
     private StoreTokenVerifier? _tokens;
     private StoreEngine? _engine;
+    private IdentityGuard? _identity;
     private ServingNode? _pair;
     private StoreMoves? _moves;
     private StoreRegistration? _registration;
@@ -51,7 +52,9 @@ internal sealed class StoreHost : INode
 
     public string Status =>
         string.Join(
-            "; ", new[] { $"{_servers.Sum(server => server.Count)} sessions", _reload?.Notice, _certificates?.Notice, _pair?.Trouble }.OfType<string>());
+            "; ",
+            new[] { $"{_servers.Sum(server => server.Count)} sessions", _reload?.Notice, _certificates?.Notice, _pair?.Trouble, _identity?.Notice }
+                .OfType<string>());
 
     /// <summary>Starts a store from its configuration file. The store reads the file again when it changes.</summary>
     public static async Task<INode> StartAsync(StoreConfig config, ConfigSource<StoreConfig> source, CancellationToken cancellationToken) =>
@@ -109,6 +112,7 @@ internal sealed class StoreHost : INode
             await _registration.DisposeAsync();
         }
 
+        await (_identity?.DisposeAsync() ?? ValueTask.CompletedTask);
         await Task.WhenAll(_servers.Select(server => server.StopAsync(StopGrace)));
         if (_https.Count > 0)
         {
@@ -128,7 +132,9 @@ internal sealed class StoreHost : INode
     private async Task StartAsync(CancellationToken cancellationToken)
     {
         StoreReload.TellWarnings(_config, _logger);
-        await StoreRegistration.RequireNameAsync(_config.Consul, Registration(ConfiguredPorts()), cancellationToken);
+        _identity = new(_config, _logger, _time);
+        await Task.WhenAll(
+            StoreRegistration.RequireNameAsync(_config.Consul, Registration(ConfiguredPorts()), cancellationToken), _identity.LookAsync(cancellationToken));
         if (_ownsLoggers)
         {
             OpenFiles.CheckStore(_logger);
@@ -141,6 +147,7 @@ internal sealed class StoreHost : INode
         }
 
         _engine = _pair?.Engine ?? _parts.Add(await StoreEngine.OpenAsync(_config.Store, new MimeKitMessageAnalyzer(), _logger, _time, cancellationToken));
+        await _identity.StartAsync(_engine, cancellationToken);
         _tokens = _parts.Add(StoreTokenFile.Verifier(_config.Access, _config.Node.Name, _logger, _time));
         var access = new StoreAccess(_config.Access, _tokens);
         _moves = _parts.Add(new StoreMoves(
@@ -230,6 +237,7 @@ internal sealed class StoreHost : INode
         Address = _config.Node.ReachableAddress,
         Ports = ports,
         Warnings = () => [.. FindWarnings()],
+        Admit = _identity!.AdmitAsync,
         Term = _pair?.Term ?? 0,
         Listening = [.. _servers.Select(server => (IPEndPoint)server.BoundEndPoint)],
         Tls = TlsMode(),

@@ -28,6 +28,7 @@ public sealed class StoreExampleTests : IDisposable
     /// <summary>The arguments of each command. "./" stands for the test's folder.</summary>
     internal static Dictionary<string, string[]> Arguments { get; } = new()
     {
+        ["adopt"] = [],
         ["archive"] = [Alice],
         ["backup"] = ["./new.tar"],
         ["convert"] = ["maildir"],

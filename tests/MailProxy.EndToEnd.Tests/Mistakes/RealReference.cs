@@ -59,6 +59,8 @@ internal sealed class RealReference(string id, string disk, SiteFiles files) : R
 
     public override Task RestoreAsync(string path) => RunAsync("restore", path);
 
+    public override Task AdoptDiskAsync() => RunAsync("adopt");
+
     private MailProxyProcess Start(params string[] words) => SiteFiles.Start(["store", .. words], files.WriteStore(Id, Disk, _ports));
 
     private async Task RunAsync(params string[] words)

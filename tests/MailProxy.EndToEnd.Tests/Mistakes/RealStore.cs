@@ -27,6 +27,9 @@ internal abstract class RealStore(string id, string disk)
     /// <summary>Fills the empty disk of the stopped store.</summary>
     public abstract Task RestoreAsync(string path);
 
+    /// <summary>Tells the stopped store that its disk is meant to be as it is.</summary>
+    public virtual Task AdoptDiskAsync() => Task.CompletedTask;
+
     // A file may vanish under cp, which then fails.
     public virtual Task SaveDiskAsync(string path) => Eventually.TrueAsync(async () =>
     {

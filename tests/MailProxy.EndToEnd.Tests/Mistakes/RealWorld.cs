@@ -185,6 +185,7 @@ internal sealed class RealWorld : IWorld
         await Task.WhenAll(sharing.Select(one => one.KillAsync()));
         store.EmptyDisk();
         await fill();
+        await store.AdoptDiskAsync();
         await Task.WhenAll(sharing.Select(one => one.StartAsync()));
         await AwaitStoresAsync();
     }

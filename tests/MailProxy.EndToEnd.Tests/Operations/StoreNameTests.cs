@@ -29,6 +29,8 @@ public sealed class StoreNameTests
         }
 
         await first.KillAsync();
+        await using var adoption = MailProxyProcess.Start("store", "adopt", "--config", copy);
+        Assert.Equal(0, await adoption.ExitAsync());
         await using var third = MailProxyProcess.Start("store", "--config", copy);
         await third.SeeAsync("Registered service store-1");
     }

@@ -59,7 +59,10 @@ public sealed class ConsulTargets : IAsyncLifetime
     public ConsulClient Client(ConsulTarget target) => new(Options(target), null, TimeProvider.System);
 
     /// <summary>Returns a client whose token has these rules. Skips the test if the target has no ACLs, or if the test may not change them.</summary>
-    public async Task<ConsulClient> ClientAsync(ConsulTarget target, string rules)
+    public async Task<ConsulClient> ClientAsync(ConsulTarget target, string rules) => new(await OptionsAsync(target, rules), null, TimeProvider.System);
+
+    /// <summary>Returns the settings for a new token with the given rules.</summary>
+    public async Task<ConsulOptions> OptionsAsync(ConsulTarget target, string rules)
     {
         using var policy =
             await SendRawAsync(
@@ -67,8 +70,7 @@ public sealed class ConsulTargets : IAsyncLifetime
         Assert.SkipWhen(target == ConsulTarget.Running && (int)policy.StatusCode is 401 or 403, "this Consul lets us make no ACL tokens");
         var id = await MemberAsync(policy, "ID");
         using var token = await SendRawAsync(target, HttpMethod.Put, "/v1/acl/token", JsonContent.Create(new { Policies = new[] { new { ID = id } } }));
-        return new ConsulClient(
-            new ConsulOptions { Address = Options(target).Address, Token = await MemberAsync(token, "SecretID") }, null, TimeProvider.System);
+        return new ConsulOptions { Address = Options(target).Address, Token = await MemberAsync(token, "SecretID") };
     }
 
     /// <summary>Sends a path exactly as it is written, including dots, and follows no redirect.</summary>

@@ -41,6 +41,16 @@ public sealed partial class PolicyContract(ConsulTargets targets) : IClassFixtur
         registration.Start();
         await registration.RegisteredAsync(None).WaitAsync(Patience);
 
+        var ofStore = await targets.OptionsAsync(target, policies["store"]);
+        using var identity = new IdentityKey(ofStore, "store-1", TimeProvider.System);
+        Assert.True(await identity.TryWriteAsync("id", await identity.ReadAsync(None), None));
+        await RouteAccess.RequireAsync(ofStore, TimeProvider.System, None);
+        await using (var forRestore = new RoutingService(ofStore, Microsoft.Extensions.Logging.Abstractions.NullLoggerFactory.Instance, TimeProvider.System))
+        {
+            forRestore.Start();
+            await forRestore.ReadyAsync(None).WaitAsync(Patience);
+        }
+
         var presence = new ScriptedPresence();
         await using var proxy =
             new RoutingService(

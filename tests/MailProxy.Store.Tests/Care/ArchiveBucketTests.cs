@@ -123,6 +123,58 @@ public sealed class ArchiveBucketTests(ArchiveBucketTests.Service service) : ICl
     }
 
     [Theory]
+    [InlineData(404)]
+    [InlineData(403)]
+    [InlineData(500)]
+    public async Task An_object_that_cannot_be_read_is_named_and_the_others_are_read(int status)
+    {
+        await using var store = await OpenStoreAsync();
+        await DeliverAsync(store, "mail", 3, Alice);
+        await RunAsync(store);
+        var first = (await ItemsAsync(store, Alice))[0];
+        _front.Judge = request => request.Target.EndsWith(first.Place.Split('/')[^1], StringComparison.Ordinal) ? status : null;
+
+        var items = await new MailDesk(store.Engine, ownsEngine: false)
+            .ReadAsync(new(MailRequestKind.ReadArchive, Alice, default, DateTimeOffset.MaxValue), Stop).ToListAsync(Stop);
+
+        Assert.EndsWith(first.Id, Assert.IsType<DamagedItem>(items[0]).Mailbox, StringComparison.Ordinal);
+        Assert.Equal(2, items.OfType<ArchivedItem>().Count());
+    }
+
+    [Fact]
+    public async Task The_list_is_rebuilt_from_the_bucket_and_expires_only_on_request()
+    {
+        await using (var lost = await OpenStoreAsync())
+        {
+            await DeliverAsync(lost, "mail", 2, Alice);
+            await DeliverAsync(lost, "mail", 1, Bob);
+            await RunAsync(lost);
+        }
+
+        await S3.PutObjectAsync(new() { BucketName = _bucket, Key = "notes.txt", ContentBody = "no mail" }, Stop);
+        await using var store = await OpenStoreAsync(hasBucket: true);
+        Assert.Equal(1, (await RebuildAsync(Bob, expires: false)).Messages);
+        var all = await RebuildAsync(null, expires: false);
+        await RunAsync(store, minutes: 11);
+
+        Assert.Equal((2, 1), (all.Messages, all.Skipped));
+        Assert.EndsWith("1, such as notes.txt", Assert.Single(all.Problems), StringComparison.Ordinal);
+        Assert.Equal(["mail 0", "mail 1"], (await ReadAsync(store, Alice)).Order());
+
+        await RebuildAsync(Alice, expires: true);
+        await RunAsync(store);
+        Assert.Equal([Bob, "notes.txt"], (await VersionsAsync()).Select(version => version.Key.Split('/')[0]).Order());
+
+        async Task<TransferCounts> RebuildAsync(string? user, bool expires)
+        {
+            var counts = new TransferCounts();
+            await new MailDesk(store.Engine, ownsEngine: false).ReadAsync(new(MailRequestKind.RebuildArchive, user, Expires: expires), Stop)
+                .CountAsync(counts.TryNote, Stop);
+            return counts;
+        }
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Keep_deletes_every_version_and_marker(bool isSuspended)
@@ -213,10 +265,15 @@ public sealed class ArchiveBucketTests(ArchiveBucketTests.Service service) : ICl
             version => S3.PutObjectLegalHoldAsync(new() { BucketName = _bucket, Key = version.Key, LegalHold = new() { Status = status } }, Stop)));
     }
 
-    private async Task<TestStore> OpenStoreAsync(bool hasVersions = true, bool isLocked = false, EngineKind engine = EngineKind.Heap, int keepMinutes = 10)
+    private async Task<TestStore> OpenStoreAsync(
+        bool hasVersions = true, bool isLocked = false, EngineKind engine = EngineKind.Heap, int keepMinutes = 10, bool hasBucket = false)
     {
         Assert.SkipUnless(MinioServer.IsInstalled, "minio is not installed");
-        await S3.PutBucketAsync(new PutBucketRequest { BucketName = _bucket, ObjectLockEnabledForBucket = isLocked }, Stop);
+        if (!hasBucket)
+        {
+            await S3.PutBucketAsync(new PutBucketRequest { BucketName = _bucket, ObjectLockEnabledForBucket = isLocked }, Stop);
+        }
+
         await (hasVersions ? SetVersioningAsync(VersionStatus.Enabled) : Task.CompletedTask);
         var archive = new ArchiveOptions
         {

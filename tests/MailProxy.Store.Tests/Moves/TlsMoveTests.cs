@@ -61,6 +61,15 @@ public sealed class TlsMoveTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Only_a_trusted_store_learns_who_has_moved()
+    {
+        using var trusted = Client(Certificates.StoreClient);
+        using var other = Client(Certificates.OtherClient);
+        Assert.NotNull(await MovedUsers.TryReadAsync(trusted, new(Address), Stop));
+        Assert.Null(await MovedUsers.TryReadAsync(other, new(Address), Stop));
+    }
+
+    [Fact]
     public async Task A_trusted_name_signed_by_another_CA_is_refused()
     {
         var progress = await PullAsync(Certificates.Strangers, Certificates.Authorities);

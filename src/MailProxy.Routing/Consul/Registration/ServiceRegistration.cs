@@ -140,6 +140,7 @@ internal sealed class ServiceRegistration(
         if (_checksLeft == DuplicateChecks)
         {
             await RequireNameAsync(isRegistered: false);
+            await timing.Admit(_loop.Token);
         }
 
         await consul.Agent.RegisterServiceAsync(service, _loop.Token);
@@ -217,6 +218,9 @@ internal sealed record RegistrationTiming(TimeSpan? Heartbeat)
     /// <summary>Returns the problems that the TTL check reports as a warning.</summary>
     public Func<IReadOnlyList<StoreWarning>> Warnings { get; init; } = () => [];
 
+    /// <inheritdoc cref="StoreRegistrationOptions.Admit"/>
+    public Func<CancellationToken, Task> Admit { get; init; } = _ => Task.CompletedTask;
+
     /// <summary>The time between two checks of the registration, which the agent may have lost.</summary>
     public TimeSpan Verify { get; init; } = TimeSpan.FromMinutes(1);
 
@@ -228,5 +232,5 @@ internal sealed record RegistrationTiming(TimeSpan? Heartbeat)
     public TimeSpan DeregisterLimit { get; init; } = TimeSpan.FromSeconds(3);
 }
 
-/// <summary>Another process uses this store's id. The message says where that process is and what to do.</summary>
+/// <summary>This store's id belongs to another process or data folder. The message says what to do.</summary>
 public sealed class StoreNameTakenException(string message) : IOException(message);

@@ -26,13 +26,13 @@ public sealed class StoreRegistration : IAsyncDisposable
         IConsulClient consul, string serviceName, StoreRegistrationOptions options, IGreetingProbe probe, ILoggerFactory loggers, TimeProvider time,
         Random random)
     {
-        var timing = new RegistrationTiming(options.Ttl / 3) { Warnings = options.Warnings };
+        var timing = new RegistrationTiming(options.Ttl / 3) { Warnings = options.Warnings, Admit = options.Admit };
         var logger = loggers.CreateLogger("MailProxy.Routing.Registration");
         _registration = new ServiceRegistration(
             consul, Definition(serviceName, options), timing, new DuplicateStoreFinder(consul, serviceName, options, probe), time, random, logger);
     }
 
-    /// <summary>Completes if another process uses this store's id. This store must then stop.</summary>
+    /// <summary>Completes if this store's id belongs to another process or data folder. This store must then stop.</summary>
     public Task NameTaken => _registration.NameTaken;
 
     /// <summary>

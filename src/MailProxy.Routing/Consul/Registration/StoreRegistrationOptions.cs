@@ -37,6 +37,12 @@ public sealed record StoreRegistrationOptions
     /// </summary>
     public Func<IReadOnlyList<StoreWarning>> Warnings { get; init; } = () => [];
 
+    /// <summary>
+    /// Called before the first registration. After a <see cref="ConsulException"/> it is called again. After a
+    /// <see cref="StoreNameTakenException"/> the store is not registered.
+    /// </summary>
+    public Func<CancellationToken, Task> Admit { get; init; } = _ => Task.CompletedTask;
+
     /// <summary>The time for which the store counts as healthy after a heartbeat. The store sends three heartbeats in this time.</summary>
     public TimeSpan Ttl { get; init; } = TimeSpan.FromSeconds(10);
 }

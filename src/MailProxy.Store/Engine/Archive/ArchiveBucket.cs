@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -59,9 +60,7 @@ internal sealed class ArchiveBucket : IDisposable
         // Several stores may share a bucket, and a link (the number of a message's content) is unique only within one store. The object's name therefore
         // includes a digest of the content, so that names from different stores do not collide.
         var (digest, md5) = await ReadDigestsAsync(content, entry.Size, stop);
-        var name = string.Create(
-            CultureInfo.InvariantCulture,
-            $"{FileNames.OfUser(entry.User)}/{DateTimeOffset.FromUnixTimeMilliseconds(entry.Time):yyyy/MM/dd/HHmmss.fff}-{entry.Link:x}-{digest}.eml");
+        var name = ObjectName.Of(entry, digest);
         content.Position = 0;
 
         // A bucket with Object Lock refuses an upload without Content-MD5 (S3 API reference, PutObject).
@@ -125,6 +124,19 @@ internal sealed class ArchiveBucket : IDisposable
                 ? content : throw new DamagedContentException($"{name} in the bucket {_bucket} is not the message that was archived.");
         },
         stop);
+
+    /// <summary>Lists the objects whose names begin with a prefix, in pages of up to 1,000.</summary>
+    public async IAsyncEnumerable<List<(string Name, long Size)>> ListAsync(string prefix, [EnumeratorCancellation] CancellationToken stop)
+    {
+        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = prefix };
+        do
+        {
+            var page = await CallAsync(() => _client.ListObjectsV2Async(request, stop), stop);
+            yield return page.S3Objects?.ConvertAll(one => (one.Key, one.Size ?? 0)) ?? [];
+            request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
+        }
+        while (request.ContinuationToken is not null);
+    }
 
     public void Dispose() => _client.Dispose();
 

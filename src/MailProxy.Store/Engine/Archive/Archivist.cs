@@ -30,7 +30,8 @@ internal sealed class Archivist : IDisposable
     /// <summary>A problem description for operators if the last run failed or work has been refused, otherwise null.</summary>
     public string? Trouble { get; private set; }
 
-    private ArchiveBucket Bucket => _bucket ?? throw new IOException("Archived messages belong in a bucket, but Store:Archive:Url is not set.");
+    /// <exception cref="IOException">The settings name no bucket.</exception>
+    public ArchiveBucket Bucket => _bucket ?? throw new IOException("Archived messages belong in a bucket, but Store:Archive:Url is not set.");
 
     /// <summary>Uploads the waiting messages and deletes the expired ones. The task completes normally even if the work fails.</summary>
     public async Task RunAsync()

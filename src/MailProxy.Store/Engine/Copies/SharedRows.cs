@@ -19,7 +19,7 @@ internal static class SharedRows
     private static readonly byte[][] Numbers =
     [
         StoreKeys.NextLink, StoreKeys.OpenLink, StoreKeys.NextMailbox, StoreKeys.LastUidValidity, StoreKeys.StoreId, StoreKeys.Terms, StoreKeys.Position,
-        StoreKeys.Skipped,
+        StoreKeys.Skipped, StoreKeys.Identity,
     ];
 
     public static bool Has(StoreTable table, ReadOnlySpan<byte> key) => table switch

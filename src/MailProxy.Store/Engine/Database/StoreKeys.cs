@@ -42,6 +42,9 @@ internal static class StoreKeys
     /// <summary>The key of the store's id: a random number that is created when the store is first copied. All copies of the store have the same id.</summary>
     public static readonly byte[] StoreId = "store-id"u8.ToArray();
 
+    /// <summary>The key of the <see cref="Engine.Identity.StoreIdentity"/>, as JSON.</summary>
+    public static readonly byte[] Identity = "identity"u8.ToArray();
+
     /// <summary>This key exists while this store is being filled as a copy of another store, and some mail has not arrived yet.</summary>
     public static readonly byte[] Incomplete = "incomplete"u8.ToArray();
 

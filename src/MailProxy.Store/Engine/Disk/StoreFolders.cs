@@ -23,6 +23,9 @@ internal sealed class StoreFolders(string data)
     /// <summary>The file that names the folder's engine.</summary>
     public string EngineFile => Path.Combine(Data, "engine");
 
+    /// <summary>The file with a copy of the row <see cref="StoreKeys.Identity"/>, for a repair.</summary>
+    public string IdentityFile => Path.Combine(Data, "identity");
+
     /// <summary>The Unix socket on which a running store accepts operators' commands.</summary>
     public string Control => Path.Combine(Data, "control");
 

@@ -1,6 +1,7 @@
 using MailProxy.Store.Engine.Blobs;
 using MailProxy.Store.Engine.Hashed;
 using MailProxy.Store.Engine.Heap;
+using MailProxy.Store.Engine.Identity;
 
 namespace MailProxy.Store.Engine.Repair;
 
@@ -24,7 +25,12 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
     {
         var hasRepaired = RepairEngineFile();
         var engine = EngineChoice.Read(_folders) ?? throw new StoreUnusableException($"{_folders.Data} has no mail, or this user may not read it.");
-        if (engine == EngineKind.Database || FindDamage(acceptsIncomplete) is not { } damage)
+        if (engine == EngineKind.Database)
+        {
+            return await RepairTablesAsync(stop) || hasRepaired;
+        }
+
+        if (FindDamage(acceptsIncomplete) is not { } damage)
         {
             return hasRepaired;
         }
@@ -44,7 +50,7 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or DatabaseException)
         {
-            throw new StoreUnusableException($"The repair has stopped: {error.Message} Remove the cause, then run mailproxy store repair again.", error);
+            throw Stopped(error);
         }
     }
 
@@ -60,6 +66,9 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
     /// <summary>Returns the time at which a repair last built the folder's database again, as long as the old database is kept. Otherwise null.</summary>
     public static DateTime? LastRebuild(string data) => new SetAside(new(data), TimeProvider.System).Kept is var kept && Directory.Exists(kept)
         ? Directory.GetDirectories(kept, "*-db-*").Max(path => (DateTime?)Directory.GetLastWriteTimeUtc(path)) : null;
+
+    private static StoreUnusableException Stopped(Exception error) =>
+        new($"The repair has stopped: {error.Message} Remove the cause, then run mailproxy store repair again.", error);
 
     private static long SinceOf(ReachMark? mark) => mark?.Time ?? Setback.LongAgo.ToUnixTimeSeconds();
 
@@ -85,9 +94,17 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
         try
         {
             using var store = new DataFolder(options, analyzer, isCopy: true, logger, time);
-            return StoreVerify.FindIndexDamage(store.Database)
-                ?? (acceptsIncomplete && store.Database.Get(StoreTable.Default, StoreKeys.Incomplete) is not null
-                ? $"{_folders.Data} is an incomplete copy." : null);
+            if (StoreVerify.FindIndexDamage(store.Database) is { } damage)
+            {
+                return damage;
+            }
+
+            if (store.Database.Get(StoreTable.Default, StoreKeys.Incomplete) is not null)
+            {
+                return acceptsIncomplete ? $"{_folders.Data} is an incomplete copy." : null;
+            }
+
+            return new MissingRows(store.Database).Find().FirstOrDefault();
         }
         catch (StoreDamagedException error)
         {
@@ -111,17 +128,10 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
         using var index = new HeapIndex(database);
         using var heap = new HeapBlobs(new(_folders), index, options.Heap, end);
         using var mending = new IndexMending(database);
-        if (salvage.HasLost || acceptsIncomplete || wasInterrupted)
+        if (salvage.HasLost || acceptsIncomplete || wasInterrupted || new MissingRows(database).Find().Any())
         {
-            mending.MendMessages();
-            foreach (var link in database.Rows(StoreTable.Pieces).Select(row => StoreKeys.NumberOf(row.Key)).Where(link => !mending.IsKnown(link)))
-            {
-                SetContentAside(Open(link)!, link);
-            }
-
-            await mending.MendLinksAsync(Open, analyzer, stop);
-            mending.MendBlobs(salvage.NextBlob);
-            Finish(mending, mark, acceptsIncomplete);
+            await MendPiecesAsync(database, mending, Open, salvage.NextBlob, stop);
+            Finish(database, mending, mark, acceptsIncomplete);
         }
 
         using var batch = new StoreBatch();
@@ -131,6 +141,42 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
 
         Stream? Open(ulong link) =>
             database.Get(StoreTable.Pieces, StoreKeys.Number(link)) is { } pieces ? new PieceContent(Piece.Read(pieces), database, heap) : null;
+    }
+
+    // PostgreSQL looks after its own files. What it cannot know is that rows were deleted, or left out of a restore.
+    private async Task<bool> RepairTablesAsync(CancellationToken stop)
+    {
+        try
+        {
+            using var store = new DataFolder(options, analyzer, isCopy: true, logger, time);
+            if (new MissingRows(store.Database).Find().FirstOrDefault() is not { } damage)
+            {
+                return false;
+            }
+
+            tell(damage);
+            using var contents = store.Engine.OpenContents();
+            using var mending = new IndexMending(store.Database);
+            await MendPiecesAsync(store.Database, mending, contents.Open, nextBlob: 0, stop);
+            Finish(store.Database, mending, mark: null, acceptsIncomplete: false);
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or DatabaseException)
+        {
+            throw Stopped(error);
+        }
+    }
+
+    private async Task MendPiecesAsync(StoreDatabase database, IndexMending mending, Func<ulong, Stream?> open, ulong nextBlob, CancellationToken stop)
+    {
+        mending.MendMessages();
+        foreach (var link in database.Rows(StoreTable.Pieces).Select(row => StoreKeys.NumberOf(row.Key)).Where(link => !mending.IsKnown(link)))
+        {
+            SetContentAside(open(link)!, link);
+        }
+
+        await mending.MendLinksAsync(open, analyzer, stop);
+        mending.MendBlobs(nextBlob);
     }
 
     private async Task RepairLinksAsync(ReachMark? mark, bool acceptsIncomplete, CancellationToken stop)
@@ -163,7 +209,7 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
         _aside.Sync();
         await mending.MendLinksAsync(link => File.Exists(_folders.LinkPath(link)) ? File.OpenRead(_folders.LinkPath(link)) : null, analyzer, stop);
         mending.Set(StoreTable.Default, StoreKeys.HasMaildirs, null);
-        Finish(mending, mark, acceptsIncomplete);
+        Finish(database, mending, mark, acceptsIncomplete);
 
         bool IsIntact(ulong link)
         {
@@ -172,8 +218,13 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
         }
     }
 
-    private static void Finish(IndexMending mending, ReachMark? mark, bool acceptsIncomplete)
+    private void Finish(StoreDatabase database, IndexMending mending, ReachMark? mark, bool acceptsIncomplete)
     {
+        if (FolderIdentity.FindLostRow(database, _folders) is { } identity)
+        {
+            mending.Set(StoreTable.Default, StoreKeys.Identity, identity);
+        }
+
         if (acceptsIncomplete)
         {
             mending.Set(StoreTable.Default, StoreKeys.Incomplete, null);
@@ -192,7 +243,7 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
             }
             catch (DamagedContentException damage)
             {
-                tell($"A message without a mailbox is damaged too, and stays in the heap: {damage.Message}");
+                tell($"A message without a mailbox is damaged too, and is not set aside: {damage.Message}");
             }
         }
     }

@@ -53,6 +53,12 @@ internal sealed class IndexMending(StoreDatabase database) : IDisposable
             }
         }
 
+        foreach ((var key, _) in database.Rows(StoreTable.Counters).Where(row => !_named.Contains(StoreKeys.NumberOf(row.Key))))
+        {
+            _nextMailbox = Math.Max(_nextMailbox, StoreKeys.NumberOf(key) + 1);
+            Set(StoreTable.Counters, key, null);
+        }
+
         Flush();
         Array.ForEach([.. _named], Count);
         Raise(StoreKeys.NextMailbox, _nextMailbox);

@@ -193,7 +193,8 @@ internal sealed class PutBack(StoreEngine engine)
         await using var file = File.OpenRead(path);
         var user = "";
         HashSet<string> away = new(StringComparer.Ordinal);
-        await new MailImport(engine, _counts) { KeepsOtherScripts = true }.RunAsync(MailTar.ReadAsync(file, null, Array.MaxLength, stop).Where(IsServed), stop);
+        var import = new MailImport(engine, _counts) { KeepsOtherScripts = true, PassesRefusals = true };
+        await import.RunAsync(MailTar.ReadAsync(file, null, Array.MaxLength, stop).Where(IsServed), stop);
         _counts.Problems.AddRange(away.Select(name => $"{name} has moved away. On the user's store, run: mailproxy store restore {path} --user {name}"));
 
         bool IsServed(MailItem item)
@@ -217,7 +218,8 @@ internal sealed class PutBack(StoreEngine engine)
                 && engine.Parts.Gate.Record(user).Fence is null)
             {
                 var damaged = _counts.Damaged.Count;
-                await new MailImport(engine, _counts).RunAsync(MaildirReader.Read(folder, user).Where(IsGood).ToAsyncEnumerable(), stop);
+                var import = new MailImport(engine, _counts) { PassesRefusals = true };
+                await import.RunAsync(MaildirReader.Read(folder, user).Where(IsGood).ToAsyncEnumerable(), stop);
 
                 // A file that the import has named as damaged is also set aside as a single message, and must not come back that way.
                 _inMaildirs.UnionWith(damaged == _counts.Damaged.Count ? [] : Directory.GetFiles(folder, "*,S=*", SearchOption.AllDirectories).Select(DigestOf));

@@ -42,7 +42,9 @@ internal sealed class StoreVerify(StoreParts parts, bool records)
             return [new ProblemItem($"{damage} No message was checked. Stop the store, and run mailproxy store repair.")];
         }
 
-        return Messages().Concat(FindHeapDamage(parts).Select(one => new ProblemItem($"{one} Run mailproxy store repair."))).Concat(Waiting());
+        var rows = new MissingRows(parts.Database).Find().Select(one => new ProblemItem($"{one} Stop the store, and run mailproxy store repair."));
+        var heap = FindHeapDamage(parts).Select(one => new ProblemItem($"{one} Run mailproxy store repair."));
+        return Messages().Concat(rows).Concat(heap).Concat(Waiting());
     }
 
     /// <summary>Checks the messages of all mailboxes and of the archive.</summary>

@@ -95,7 +95,8 @@ public sealed class DeskServer : IAsyncDisposable
             _logger.LogInformation("An operator's command asks for {Kind} of {User}", request.Kind, request.User?.ReplaceLineEndings(" ") ?? "any user");
 
             // Progress must not wait in a buffer.
-            var output = request.Kind is MailRequestKind.Verify or MailRequestKind.PutBack ? stream : (Stream)new BufferedStream(stream, 64 * 1024);
+            var output = request.Kind is MailRequestKind.Verify or MailRequestKind.PutBack or MailRequestKind.RebuildArchive
+                ? stream : (Stream)new BufferedStream(stream, 64 * 1024);
             await MailTar.WriteAsync(AnswerAsync(request, input), output, new(), _stop.Token);
             await output.FlushAsync(_stop.Token);
         }

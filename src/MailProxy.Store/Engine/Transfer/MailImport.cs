@@ -17,6 +17,7 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     private const uint MaxNumber = Setback.MaxUid;
 
     private readonly StoreParts _parts = engine.Parts;
+    private readonly ImportRefusals _refusals = new(counts);
     private readonly List<(MessageDraft Draft, MessageEntry Entry)> _waiting = [];
     private Dictionary<(long Size, long Seconds), List<uint>> _present = [];
     private MailboxItem? _source;
@@ -24,12 +25,16 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     private uint _wantedUidValidity;
     private long _messagesBefore;
     private MessageHealing? _healing;
+    private Departure? _departure;
 
     // The current user's mailboxes whose UIDNEXT goes up to their floor when all their messages have come.
     private readonly HashSet<MailboxState> _closing = [];
 
     /// <summary>True to keep a script that differs from the user's script of the same name, under another name.</summary>
     public bool KeepsOtherScripts { get; init; }
+
+    /// <summary>True to name a refused user or mailbox in the counts, and go on.</summary>
+    public bool PassesRefusals { get; init; }
 
     /// <summary>True to skip a message if any mailbox of the user has its content.</summary>
     public bool LooksEverywhere { get; init; }
@@ -62,41 +67,110 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     {
         try
         {
-            await foreach (var item in items.WithCancellation(stop))
+            await foreach (var item in items.Where(item => !counts.TryNote(item)).WithCancellation(stop))
             {
-                await (item switch
+                if (item is MailboxItem next)
                 {
-                    MailboxItem mailbox => BeginAsync(mailbox with { User = CanonicalUser.Require(mailbox.User) }, stop),
-                    MessageItem message when _target is not null => AddAsync(message, stop),
-                    SubscriptionsItem names => SubscribeAsync(names with { User = CanonicalUser.Require(names.User) }, stop),
-                    ScriptsItem { Scripts.IsValid: true } scripts => AddScriptsAsync(CanonicalUser.Require(scripts.User), scripts.Scripts, stop),
-                    FlagsItem flags => PutBackRows.FlagsAsync(_parts, flags with { User = CanonicalUser.Require(flags.User) }, stop),
-                    ArchivedItem { User: not null, Content: not null } archived => PutBackRows.ArchivedAsync(engine, archived, stop),
-                    _ => counts.TryNote(item) ? Task.CompletedTask : throw new IOException("This is no backup of users' mail."),
-                });
+                    await EndBeforeAsync(next.User, stop);
+                }
+
+                if (_refusals.Admits(item))
+                {
+                    await TryAsync(() => ImportAsync(item, stop), isOfMailbox: item is MailboxItem or MessageItem);
+                }
             }
 
-            await EndAsync(stop);
-            await EndUserAsync(stop);
+            await EndBeforeAsync(nextUser: null, stop);
         }
         finally
         {
-            _waiting.ForEach(one => one.Draft.Dispose());
-            await (_target?.DisposeAsync() ?? ValueTask.CompletedTask);
+            await DropMailboxAsync();
             _healing?.Dispose();
         }
     }
 
-    private async Task BeginAsync(MailboxItem source, CancellationToken stop)
+    private Task ImportAsync(MailItem item, CancellationToken stop) => item switch
     {
-        await EndAsync(stop);
-        var mail = await engine.OpenUserAsync(source.User, stop);
-        if (_healing?.User != source.User)
+        MailboxItem mailbox => BeginAsync(mailbox with { User = CanonicalUser.Require(mailbox.User) }, stop),
+        MessageItem message when _target is not null => AddAsync(message, stop),
+        SubscriptionsItem names => SubscribeAsync(names with { User = CanonicalUser.Require(names.User) }, stop),
+        ScriptsItem { Scripts.IsValid: true } scripts => AddScriptsAsync(CanonicalUser.Require(scripts.User), scripts.Scripts, stop),
+        FlagsItem flags => PutBackRows.FlagsAsync(_parts, flags with { User = CanonicalUser.Require(flags.User) }, stop),
+        ArchivedItem { User: not null, Content: not null } archived => PutBackRows.ArchivedAsync(engine, archived, stop),
+        _ => throw new IOException("This is no backup of users' mail."),
+    };
+
+    private async Task EndBeforeAsync(string? nextUser, CancellationToken stop)
+    {
+        await TryAsync(() => EndAsync(stop), isOfMailbox: true);
+        if (!string.Equals(_healing?.User, nextUser, StringComparison.OrdinalIgnoreCase))
         {
-            await EndUserAsync(stop);
-            _healing = MessageHealing.For(_parts, source.User);
+            await TryAsync(() => EndUserAsync(stop), isOfMailbox: false);
+            DropUser();
+        }
+    }
+
+    private async Task TryAsync(Func<Task> step, bool isOfMailbox)
+    {
+        try
+        {
+            await step();
+        }
+        catch (StoreFaultException fault) when (PassesRefusals && ImportRefusals.CanPass(fault))
+        {
+            // A mailbox of the user before may still be open, if the refused user has only subscriptions or scripts.
+            var isOfOpenUser = ImportRefusals.IsOfUser(fault) && fault.User == _healing?.User;
+            _refusals.Note(fault, isOfMailbox);
+            if (isOfMailbox || isOfOpenUser)
+            {
+                await DropMailboxAsync();
+            }
+
+            if (isOfOpenUser)
+            {
+                DropUser();
+            }
+        }
+    }
+
+    private async Task DropMailboxAsync()
+    {
+        _waiting.ForEach(one => one.Draft.Dispose());
+        _waiting.Clear();
+        await (_target?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _target = null;
+    }
+
+    private void DropUser()
+    {
+        _closing.Clear();
+        _healing?.Dispose();
+        (_healing, _departure) = (null, null);
+    }
+
+    private void BeginUser(string user, Departure? departure)
+    {
+        engine.MustServe(user);
+        _healing = MessageHealing.For(_parts, user);
+        if (departure is not null && _parts.Users.Read(user, state => !state.Mailboxes.IsEmpty))
+        {
+            // The store has been serving this user, so it may know better than the routes.
+            counts.Problems.Add($"{user} seems to live at {departure.To.Store}, but had mail here, and is still served here. Run mailproxy locate {user}");
+            return;
         }
 
+        _departure = departure;
+    }
+
+    private async Task BeginAsync(MailboxItem source, CancellationToken stop)
+    {
+        if (_healing?.User != source.User)
+        {
+            DropUser();
+            BeginUser(source.User, source.Departure);
+        }
+
+        var mail = await engine.OpenUserAsync(source.User, stop);
         if (!MailboxName.TryNormalize(source.Name, out var name))
         {
             throw new StoreFaultException(StoreFaultKind.Limit, $"{source.User} has a mailbox whose name this store cannot use; rename it.");
@@ -117,13 +191,14 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
             source.User,
             (group, user) =>
             {
-                TakeUidValidity(group, user, name, source.UidValidity);
+                ImportedNumbers.TakeUidValidity(group, user, name, source.UidValidity);
                 if (source.Uidls is not null && _parts.Filters.ReadUidls(source.User) is null)
                 {
                     Filters.FilterRows.WriteUidls(group, source.User, source.Uidls);
                 }
 
-                return SkipNumbers(group, user.PendingMailboxes.GetValueOrDefault(name)?.Mailbox, source, (uint)floor, Setback.ModSeqAt(now));
+                var mailbox = user.PendingMailboxes.GetValueOrDefault(name)?.Mailbox;
+                return ImportedNumbers.SkipNumbers(group, mailbox, source, (uint)floor, Setback.ModSeqAt(now));
             },
             stop);
         _target = (OpenMailbox?)await mail.OpenAsync(name, stop)
@@ -133,23 +208,6 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         _ = source.MayGrow != true && _target.State.Counters.FreeUid > _target.State.Counters.UidNext && _target.UidValidity == source.UidValidity
             && _closing.Add(_target.State);
         counts.Mailboxes++;
-    }
-
-    // The source's mailbox has lived on after it was copied, so clients may know later numbers. The floor is set before the first message comes, because new
-    // mail may arrive at any moment.
-    private static bool SkipNumbers(CommitGroup group, MailboxState? mailbox, MailboxItem source, uint floor, ulong modSeq)
-    {
-        if (mailbox?.UidValidity != source.UidValidity || mailbox.PendingCounters is var own && own.UidNext > 1 && own.UidNext >= source.UidNext
-            && own.HighestModSeq >= (source.HighestModSeq ?? 0))
-        {
-            return false;
-        }
-
-        mailbox.CountPending(group);
-        group.Touch(mailbox);
-        own = mailbox.PendingCounters;
-        mailbox.PendingCounters = own with { UidFloor = Math.Max(own.UidFloor, floor), HighestModSeq = Math.Max(own.HighestModSeq + 1, modSeq) };
-        return true;
     }
 
     private async Task EndUserAsync(CancellationToken stop)
@@ -174,36 +232,10 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
                 stop);
         }
 
-        _closing.Clear();
-        _healing?.Dispose();
-        _healing = null;
-    }
-
-    private static bool TakeUidValidity(CommitGroup group, UserState user, string name, uint uidValidity)
-    {
-        group.MustServe(user.Name);
-
-        // No two mailboxes of a user may have the same UIDVALIDITY, because MAILBOXID is made from it. If another mailbox already has the imported value but
-        // has never had a message, that other mailbox gets a new UIDVALIDITY.
-        var twins = user.PendingMailboxes.Where(pair => pair.Value.Mailbox?.UidValidity == uidValidity).ToList();
-        if (uidValidity == 0 || !IsUnused(user.PendingMailboxes.GetValueOrDefault(name)) || twins.Exists(twin => twin.Key == name || !IsUnused(twin.Value)))
+        if (_departure is not null)
         {
-            return false;
-        }
-
-        group.RaiseUidValidity(uidValidity);
-        group.Touch(user);
-        twins.ForEach(twin => Renew(twin.Key, null));
-        Renew(name, uidValidity);
-        return true;
-
-        static bool IsUnused(MailboxNode? node) => node is { Mailbox.PendingCounters.UidNext: 1 };
-
-        void Renew(string unused, uint? value)
-        {
-            var node = user.PendingMailboxes[unused];
-            group.ReleaseMailbox(node.Mailbox!);
-            user.SetPending(unused, node with { Mailbox = group.NewMailbox(value) });
+            await RestoredFence.SetAsync(_parts, _healing!.User, _departure, stop);
+            counts.OldCopies++;
         }
     }
 
