@@ -133,8 +133,13 @@ internal sealed class StoreHost : INode
     {
         StoreReload.TellWarnings(_config, _logger);
         _identity = new(_config, _logger, _time);
-        await Task.WhenAll(
-            StoreRegistration.RequireNameAsync(_config.Consul, Registration(ConfiguredPorts()), cancellationToken), _identity.LookAsync(cancellationToken));
+
+        // Both may wait for Consul, so they run together. A second process with this name is told first, because its folder must not be adopted.
+        var name = StoreRegistration.RequireNameAsync(_config.Consul, Registration(ConfiguredPorts()), cancellationToken);
+        var folder = _identity.LookAsync(cancellationToken);
+        await Task.WhenAll(name, folder).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await name;
+        await folder;
         if (_ownsLoggers)
         {
             OpenFiles.CheckStore(_logger);
