@@ -70,9 +70,9 @@ internal sealed class StoreList(MoveContext context, StoreNode store)
 
     private async Task<string?> ReadForeignAsync(CancellationToken stop)
     {
-        var names = await context.Foreign.ListUsersAsync(context, store, stop);
-        IsComplete = false;
-        _names = [.. names ?? []];
+        var survey = await context.Foreign.SurveyAsync(context, store, stop);
+        IsComplete = survey?.IsComplete == true;
+        _names = [.. survey?.Names ?? []];
         foreach (var name in _names.Order(NameOrder.Instance))
         {
             _page.Enqueue((name, null));
