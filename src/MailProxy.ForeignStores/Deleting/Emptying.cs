@@ -1,8 +1,8 @@
 namespace MailProxy.ForeignStores.Deleting;
 
 /// <summary>Asks the gate to delete each folder that is the user's alone, and notes what stays.</summary>
-/// <param name="verb">What the command does, for the sentences in <see cref="Left"/>.</param>
-internal sealed class Emptying(Account account, DeletionGate gate, string verb)
+/// <param name="again">The advice to repeat the command, for the sentences in <see cref="Left"/>.</param>
+internal sealed class Emptying(Account account, DeletionGate gate, string again)
 {
     private readonly HashSet<string> _staying = [];
 
@@ -25,7 +25,7 @@ internal sealed class Emptying(Account account, DeletionGate gate, string verb)
 
         foreach (var (folder, others) in await account.ByImapAsync(session => SharedFolders.FindAsync(session, mailbox, account.Name, stop), stop))
         {
-            Leave(folder, $"{PrintableText.Of(folder.Path)} stays, because it is shared with {others}. Take those rights away to {verb} it");
+            Leave(folder, $"{PrintableText.Of(folder.Path)} stays, because it is shared with {others}. Take those rights away, and {again}");
         }
 
         if (account.Files is { } files)
@@ -53,7 +53,7 @@ internal sealed class Emptying(Account account, DeletionGate gate, string verb)
     }
 
     private void LeaveNewMail(Folder folder) => Leave(
-        folder, $"mail that came just now is still in {PrintableText.Of(folder.Path)}. Find out who delivers to {account.Node.Id}, and {verb} again");
+        folder, $"mail that came just now is still in {PrintableText.Of(folder.Path)}. Find out who delivers to {account.Node.Id}, and {again}");
 
     private async Task DeleteMailAsync(ImapSession session, Review review, CancellationToken stop)
     {
@@ -77,7 +77,7 @@ internal sealed class Emptying(Account account, DeletionGate gate, string verb)
         foreach (var folder in rest.Folders.Where(folder => folder.Messages.Count > 0 && !Stays(rest, folder)))
         {
             Leave(folder, $"{PrintableText.Of(folder.Path)} has {folder.Messages.Count} messages now. If {account.Node.Id} keeps deleted mail "
-                + $"there, as lazy_expunge does, the room is free when that mail ends. Otherwise they are new: {verb} again");
+                + $"there, as lazy_expunge does, the room is free when that mail ends. Otherwise they are new: {again}");
         }
 
         // The record goes last, and only if the next purge does not need it.

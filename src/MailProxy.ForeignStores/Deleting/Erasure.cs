@@ -9,7 +9,7 @@ internal static class Erasure
     {
         var setAside = new SetAsideWriter(context, user, copy.Account, notes);
         var gate = new DeletionGate(copy.Account, twoCopies: null, setAside, requireLock);
-        var emptying = new Emptying(copy.Account, gate, "erase");
+        var emptying = new Emptying(copy.Account, gate, "erase again");
         await emptying.LeaveSharedFoldersAsync(copy.Mailbox, user, notes, stop);
 
         var review = await Review.ForErasureAsync(copy, stop);

@@ -21,7 +21,7 @@ internal sealed class Purge
         _twoCopies = new(old, live, context, order.Notes);
         _setAside = new(context, order.Copies.User, old, order.Notes);
         _gate = new(old, _twoCopies, _setAside, order.RequireLock);
-        _emptying = new(old, _gate, "purge");
+        _emptying = new(old, _gate, "purge again");
         _reported = _time.GetTimestamp();
     }
 

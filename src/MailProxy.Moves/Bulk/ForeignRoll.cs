@@ -39,7 +39,7 @@ internal sealed class ForeignRoll(MoveContext context, ResidentJudge judge, Mail
             (own is null && user.IsKnown ? sure : unsure).Add(user);
         }
 
-        List<Sighting> found = finder is null ? unsure.ConvertAll(user => new Sighting(user, "not asked")) : await finder.FindAsync(store, unsure, isComplete, stop);
+        var found = finder is null ? unsure.ConvertAll(user => new FoundMail(user, "not asked")) : await finder.FindAsync(store, unsure, isComplete, stop);
         var overlooked = found.Find(one => one.Doubt is null && !listed.Contains(one.Resident.User))?.Resident.User;
         var missing = inList.Concat(others).FirstOrDefault(user => user.IsKnown && everybody?.Contains(user.User) == false)?.User;
         var elsewhere = inList.Where(user => !LivesHere(user)).Concat(others.Where(user => !user.IsRoutedHere && (!isComplete || overlooked is not null)));

@@ -49,7 +49,7 @@ internal sealed class ListCheck(MoveContext context, BulkMoveRequest request, Re
     }
 
     /// <summary>Returns those of the users of whom the store has live mail, or for whom it gives no answer.</summary>
-    public Task<List<Sighting>> FindAsync(string store, IEnumerable<Resident> users, CancellationToken stop) =>
+    public Task<List<FoundMail>> FindAsync(string store, IEnumerable<Resident> users, CancellationToken stop) =>
         finder.FindAsync(context.NodeOf(store) ?? throw new MoveException($"Consul lists no store {store} any more."), users, remembers: true, stop);
 
     /// <summary>Requires that a store has no mail of users who are not routed there, and whom a new route would send past it as well.</summary>

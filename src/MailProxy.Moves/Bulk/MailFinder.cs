@@ -13,10 +13,10 @@ internal sealed class MailFinder(MoveContext context)
 
     /// <summary>Returns the users of whom the store has live mail, and those for whom it gave no answer.</summary>
     /// <param name="remembers">True if a user without mail is not asked about again, because a list or the routes rule new mail out.</param>
-    public async Task<List<Sighting>> FindAsync(StoreNode store, IEnumerable<Resident> users, bool remembers, CancellationToken stop)
+    public async Task<List<FoundMail>> FindAsync(StoreNode store, IEnumerable<Resident> users, bool remembers, CancellationToken stop)
     {
         var asked = users.Where(user => !remembers || !_without.Contains((store.Id, user.User))).ToList();
-        var found = new List<Sighting>();
+        var found = new List<FoundMail>();
         var answers = asked.Count == 0 ? [] : await new StoreLooks(context).LookAsync(store, [.. asked.Select(user => user.User)], stop);
         foreach (var (user, mail) in asked.Zip(answers))
         {
@@ -43,4 +43,4 @@ internal sealed class MailFinder(MoveContext context)
 }
 
 /// <param name="Doubt">Null if the store has live mail of the user. Otherwise why that is not known.</param>
-internal sealed record Sighting(Resident Resident, string? Doubt);
+internal sealed record FoundMail(Resident Resident, string? Doubt);

@@ -37,7 +37,7 @@ internal sealed record Strays(IReadOnlyList<Resident> Users, IReadOnlyList<strin
         return new([.. stopping[true].Select(Describe)], doubts);
     }
 
-    private static Resident Describe(Sighting found) => found.Doubt is null
+    private static Resident Describe(FoundMail found) => found.Doubt is null
         ? found.Resident
         : found.Resident with { Problem = $"the store lists this user, and does not tell what mail it has: {found.Doubt.TrimEnd('.')}. Solve that, or add {ListCheck.Flag}" };
 }

@@ -157,6 +157,13 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
                 : "Show a certificate that is named in this store's Access:TrustedClients.");
         }
 
+        // A proxy passes users' requests on with its own certificate.
+        if (context.Request.Headers.ContainsKey(Http.StoreHttpServer.UserHeader))
+        {
+            MoveLog.NotTrusted(logger, context.Request.Path);
+            return Problem(403, "Not trusted", "Users may not use the move API.");
+        }
+
         if ((isOfUser ? UserOf(context) : "") is not { } user)
         {
             return Problem(400, "No user", "Name the user as local@domain, percent-encoded.");

@@ -13,7 +13,7 @@ public abstract class HoldingsTests(EngineKind engine) : TwoStores(engine)
     public async Task The_pages_list_live_old_and_staged_mail_once_and_create_nothing()
     {
         var many = Enumerable.Range(0, 1_001).Select(number => $"u{number:0000}@example.org").ToArray();
-        await Task.WhenAll(many.Select(user => Target.Store.Engine.OpenUserAsync(user, Stop)));
+        await Task.WhenAll(many.Select(user => Target.Store.Engine.OpenUserAsync(user, Stop).AsTask()));
         await Source.Store.DeliverAsync("twelve chars", Alice);
         await Source.Store.DeliverAsync("x", "zed@example.org");
         await MoveAsync(Alice);
@@ -58,6 +58,17 @@ public abstract class HoldingsTests(EngineKind engine) : TwoStores(engine)
         Assert.True(result is { Messages: 1, Files: [{ Messages: 1, Ends: null }] });
         Assert.Contains("closed", await File.ReadAllTextAsync(result.Files[0].Path, Stop), StringComparison.Ordinal);
         Assert.Empty((await Source.Client.ListHoldingsAsync("", Stop))!.Users);
+    }
+
+    [Fact]
+    public async Task A_request_that_a_proxy_passes_on_for_a_user_is_refused()
+    {
+        using var http = new HttpClient { BaseAddress = new(Source.Address) };
+        http.DefaultRequestHeaders.Add("X-MailProxy-User", Alice);
+
+        var refusal = await Assert.ThrowsAsync<StoreMoveException>(() => new StoreMoveClient(http).ListHoldingsAsync("", Stop));
+
+        Assert.Equal(RefusalCodes.NotTrusted, refusal.Code);
     }
 
     private static async Task<string> ReopenedAsync(MoveNode node)

@@ -35,7 +35,7 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
         return result.Task;
     }
 
-    /// <summary>Begins to take up the jobs of nodes that have died, to delete ended set-aside files, to search for mail, and to offer the stores' room.</summary>
+    /// <summary>Begins to take up dead nodes' jobs, to delete ended set-aside files, to search for mail, and to offer the stores' room.</summary>
     public void Start(ILogger logger)
     {
         _rooms = new(() => Open(TextWriter.Null), time);
