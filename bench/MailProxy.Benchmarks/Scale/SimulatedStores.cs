@@ -12,7 +12,7 @@ internal sealed class SimulatedStores : IForeignStores, IStoreMover
 {
     private int _moved;
 
-    public IForeignCopies Copies => throw new NotSupportedException("Simulated stores have no mail to purge or merge.");
+    public IForeignCopies Copies => new SimulatedCopies(Mail);
 
     /// <summary>The store that has each user's mail.</summary>
     public ConcurrentDictionary<string, string> Mail { get; } = new(StringComparer.Ordinal);

@@ -17,6 +17,7 @@ public sealed class ApiExampleTests(SampleServer server) : IClassFixture<SampleS
     {
         ["domain"] = "example.org",
         ["from"] = "store-1",
+        ["confirm"] = "alice@example.org",
         ["id"] = "1",
         ["job"] = "1",
         ["node"] = "proxy-1",
