@@ -12,7 +12,7 @@ public sealed class RemoteCommandsTests
     private static readonly string[] Local =
     [
         "check", "dev", "domain", "import", "import csv", "import director", "import passwd", "import popmap", "init", "proxy", "store", "store archive",
-        "routes", "store backup",
+        "routes", "store adopt", "store backup",
         "store convert", "store import", "store promote", "store repair", "store restore", "store verify", "user", "user add", "user password", "",
     ];
 
