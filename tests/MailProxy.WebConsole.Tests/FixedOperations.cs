@@ -69,6 +69,7 @@ internal sealed class FixedOperations : IOperations
                 [new("proxy-1", new(Then, MailFate.Deferred, mail.To!, "", LongName, "", "<b>@example.net", "s1.1", "mx", "192.0.2.1", "451 4.4.1 Later", "store-2", "down"))],
                 false, [new("proxy-1", true, Then), new("proxy-2", false, null)], []),
             WhyRequest why => Why(why.User),
+            Operations.Locating.LocateRequest locate => Locate(locate.User!, report),
             TraceRequest => Trace(report),
             _ => Change(request, report),
         };
@@ -108,6 +109,13 @@ internal sealed class FixedOperations : IOperations
 
     private AdminLoginMinute Minute(int minute) => new(
         Then.AddMinutes(minute), 100, IsEmpty ? [] : new Dictionary<string, int> { ["bad_credentials"] = minute % 7, ["store_unreachable"] = minute > 50 ? 20 : 0 });
+
+    private static Ended Locate(string name, Action<Answer> report)
+    {
+        Moves.Locating.StoreMail[] stores = [new("store-1") { Live = new(2, 1_000, Then) }];
+        report(new MoveAnswer(new Moves.Locating.UserLocation(name, Moves.Locating.LocateVerdict.Right, "store-1", stores, "The mail is at store-1."), ""));
+        return new(IsDone: true);
+    }
 
     private WhyAnswer Why(string name) => new(
         name, IsEmpty ? "none" : "bad_credentials", IsEmpty ? $"Nothing keeps {name} from logging in." : $"{name} sends a wrong password.",
