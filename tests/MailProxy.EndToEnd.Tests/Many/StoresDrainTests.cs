@@ -137,12 +137,13 @@ public sealed class StoresDrainTests
         return ((int)status["users"]!, (string?)status["state"], (bool)status["draining"]!);
     }
 
-    // Gives a user mailboxes at two stores. This happens if an operator writes a user's route into Consul by hand.
+    // Gives a user mail at two stores. This happens if an operator writes a user's route into Consul by hand.
     private static async Task TearAsync(ManyCluster cluster, string user)
     {
         await cluster.DeliverAsync(user, "torn-at-1");
         await cluster.PutAsync($"users/{user}", "store-2");
         await UntilAsync(cluster, user, []);
+        await cluster.DeliverAsync(user, "torn-at-2");
         await cluster.PutAsync($"users/{user}", null);
         await UntilAsync(cluster, user, ["torn-at-1"]);
     }
