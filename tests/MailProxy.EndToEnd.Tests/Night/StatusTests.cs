@@ -75,8 +75,12 @@ public sealed class StatusTests
         await cluster.CommandAsync(0, "routes", "accept-loss");
         await Eventually.TrueAsync(async () => (await cluster.Consul.ReadAsync("proxies/.origin")).StartsWith("settled", StringComparison.Ordinal));
         await cluster.RestartProxyAsync();
-        await SeeAsync(night, null);
+
+        // Routes that were given up call for a search. This test is about the proxy, so it takes the request back.
+        await Eventually.TrueAsync(async () => await cluster.Consul.ReadAsync("proxies/.rewound") != "");
         await Eventually.TrueAsync(async () => (await cluster.IdsAsync(pinned)).Count == 0, everyMilliseconds: 200);
+        await cluster.Consul.DeleteAsync("proxies/.rewound");
+        await SeeAsync(night, null);
     }
 
     private static async Task SeeAsync(NightCluster night, Fault? fault)
