@@ -43,13 +43,34 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
 
     private async Task RequireClosedAsync(string user, CancellationToken stop)
     {
-        var isClosed = await context.RereadAsync(user, stop) is null
-            || await context.Routes.IsLockedAsync(user, stop)
-            || await context.IsDisabledAsync(user, stop);
+        if (await context.RereadAsync(user, stop) is null)
+        {
+            await RequireNoNamesakeAsync(user, stop);
+            return;
+        }
+
+        var isClosed = await context.Routes.IsLockedAsync(user, stop) || await context.IsDisabledAsync(user, stop);
         if (!isClosed)
         {
             throw new MoveException(
                 $"{user} can still log in, so nothing was erased. Disable the account in the directory, or run: mailproxy user lock {ShellWord.Of(user)}");
+        }
+    }
+
+    // A Dovecot may know its users without their domain, and would then open a user's mail under this name.
+    private async Task RequireNoNamesakeAsync(string name, CancellationToken stop)
+    {
+        if (name.Contains('@', StringComparison.Ordinal))
+        {
+            return;
+        }
+
+        const string Advice = "Nothing was erased. Give the whole name, with its domain.";
+        var everybody = await context.ListDirectoryAsync(stop)
+            ?? throw new MoveException($"'{name}' has no domain, and the directory cannot list whose name it may be. {Advice}");
+        if (everybody.FirstOrDefault(user => user.StartsWith($"{name}@", StringComparison.Ordinal)) is { } namesake)
+        {
+            throw new MoveException($"'{name}' has no domain, and a store may take it for {namesake}. {Advice}");
         }
     }
 

@@ -170,6 +170,20 @@ public sealed class MendingTests
     }
 
     [Theory]
+    [InlineData(true, "may take it for alice@example.org")]
+    [InlineData(false, "cannot list")]
+    public async Task A_name_without_its_domain_is_no_closed_account(bool hasList, string reason)
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        rig.Users.Known = [Alice];
+        rig.Users.Listed = hasList ? [Alice] : null;
+
+        Assert.Contains(reason, await rig.FailAsync(Erase with { User = "alice", Confirm = "alice" }));
+
+        Assert.Equal("a b", rig.Old.Bodies(Alice));
+    }
+
+    [Theory]
     [InlineData(null)]
     [InlineData("bob@example.org")]
     public void An_erasure_needs_the_name_again(string? confirm) => Assert.Contains("--confirm", (Erase with { Confirm = confirm }).Problem());
