@@ -203,7 +203,7 @@ public sealed class AdminApiTests : IAsyncDisposable
     {
         var server = new AdminServer(
             new IPEndPoint(IPAddress.Loopback, 0), () => token ? AdminToken.Of(Token) : null, tls ? Handshake : null, new AdminEndpoints(_node, _log).Map,
-            new LoggerFactory([new OneLogger(_log)]));
+            new LoggerFactory([_log.AsProvider()]));
         _parts.Add(server);
         await server.StartAsync(CancellationToken.None);
         return new Uri($"{(tls ? "https" : "http")}://{server.EndPoint}");
@@ -225,15 +225,5 @@ public sealed class AdminApiTests : IAsyncDisposable
             ClientCertificateRequired = true,
             CertificateChainPolicy = policy,
         };
-    }
-
-    private sealed class OneLogger(RecordingLogger log) : ILoggerProvider
-    {
-        public ILogger CreateLogger(string categoryName) => log;
-
-        public void Dispose()
-        {
-            // The test owns the logger.
-        }
     }
 }

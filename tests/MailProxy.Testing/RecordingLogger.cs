@@ -17,4 +17,17 @@ public sealed class RecordingLogger : ILogger
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
         _entries.Enqueue((logLevel, formatter(state, exception), exception));
+
+    /// <summary>Returns a provider whose loggers all write here.</summary>
+    public ILoggerProvider AsProvider() => new Provider(this);
+
+    private sealed class Provider(RecordingLogger log) : ILoggerProvider
+    {
+        public ILogger CreateLogger(string categoryName) => log;
+
+        public void Dispose()
+        {
+            // The logger belongs to the test.
+        }
+    }
 }

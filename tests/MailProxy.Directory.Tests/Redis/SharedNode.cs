@@ -16,7 +16,7 @@ internal sealed class SharedNode : IAsyncDisposable
 
     private SharedNode(RedisServer server, ThrottleOptions options, string passwordFile, string user, TimeSpan timeout)
     {
-        _loggers = new LoggerFactory([new RecordingProvider(Log)]);
+        _loggers = new LoggerFactory([Log.AsProvider()]);
         var shared = new RedisOptions { Servers = [$"127.0.0.1:{server.Port}"], KeyFile = server.KeyFile, PasswordFile = passwordFile, User = user };
         Assert.Empty(shared.Validate("Shared"));
         shared.Timeout = timeout;
@@ -78,14 +78,5 @@ internal sealed class SharedNode : IAsyncDisposable
         await Directory.DisposeAsync();
         await Counts.DisposeAsync();
         _loggers.Dispose();
-    }
-
-    private sealed class RecordingProvider(RecordingLogger log) : ILoggerProvider
-    {
-        public ILogger CreateLogger(string categoryName) => log;
-
-        public void Dispose()
-        {
-        }
     }
 }

@@ -39,7 +39,7 @@ internal sealed class BearerNode : IAsyncDisposable
         var settings = new ProxySettings(
             "mail.example.org", null, ClearTextPolicy.Always, new LimitOptions(), new StoreLegOptions(), new StoreTlsIdentity(null, null), null,
             new RelayOptions());
-        _loggers = LoggerFactory.Create(logging => logging.AddProvider(new RecordingProvider(Log)));
+        _loggers = LoggerFactory.Create(logging => logging.AddProvider(Log.AsProvider()));
         _node = new ProxyNode(
             settings, _transport, new TokenDirectory(token), _routing, _loggers.CreateLogger<ProxyNode>(), TimeProvider.System, new Random(1));
     }
@@ -99,14 +99,5 @@ internal sealed class BearerNode : IAsyncDisposable
 
         public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken) =>
             ValueTask.FromResult(new LookupResult(LookupOutcome.NotOurDomain, []));
-    }
-
-    private sealed class RecordingProvider(RecordingLogger log) : ILoggerProvider
-    {
-        public ILogger CreateLogger(string categoryName) => log;
-
-        public void Dispose()
-        {
-        }
     }
 }

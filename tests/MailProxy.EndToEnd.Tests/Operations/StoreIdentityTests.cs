@@ -220,7 +220,7 @@ public sealed class StoreIdentityTests : IAsyncLifetime
 
     private async Task ServeAsync(StoreConfig config)
     {
-        using var loggers = new Loggers(_log);
+        using var loggers = LoggerFactory.Create(logging => logging.AddProvider(_log.AsProvider()));
         await using var host = await StoreHost.StartAsync(config, source: null, loggers, ownsLoggers: false, TimeProvider.System, Stop);
         await host.RegisteredAsync(Stop);
     }
@@ -237,17 +237,5 @@ public sealed class StoreIdentityTests : IAsyncLifetime
     {
         using var consul = new ConsulClient(Config("any").Consul, TimeProvider.System);
         await consul.Kv.PutAsync(key, System.Text.Encoding.UTF8.GetBytes(value), Stop);
-    }
-
-    private sealed class Loggers(ILogger logger) : ILoggerFactory
-    {
-        public ILogger CreateLogger(string categoryName) => logger;
-
-        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-        public void Dispose()
-        {
-            // The logger belongs to the test.
-        }
     }
 }
