@@ -68,7 +68,7 @@ public sealed class DovecotBearerTests
             username_attribute = sub
 
             """);
-        var server = new DovecotServer(new DovecotOptions(folder.File("store"), PortBase.Find() + 9100, DovecotTls.None)
+        var server = new DovecotServer(new DovecotOptions(folder.File("store"), PortBase.FindForDovecot(), DovecotTls.None)
         {
             More = $$"""
                 auth_mechanisms = {{mechanisms}}

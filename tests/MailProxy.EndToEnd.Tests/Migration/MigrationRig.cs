@@ -53,7 +53,7 @@ internal sealed class MigrationRig : IAsyncDisposable
     /// <summary>Starts the Dovecots, with shared or separate mailboxes.</summary>
     public async Task StartStoresAsync(bool isShared)
     {
-        var first = PortBase.Find() + 9100;
+        var first = PortBase.FindForDovecot();
         var shared = Folder.File("shared");
         System.IO.Directory.CreateDirectory(shared);
         File.SetUnixFileMode(shared, (UnixFileMode)0b111_111_111);

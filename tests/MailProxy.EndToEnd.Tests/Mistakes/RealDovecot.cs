@@ -10,7 +10,7 @@ namespace MailProxy.EndToEnd.Tests.Mistakes;
 /// <summary>A Dovecot with the settings of the manual. If its doveadm is not registered, it stands for any IMAP server.</summary>
 internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : RealStore(store.Id, disk), IAsyncDisposable
 {
-    private readonly int _first = PortBase.Find() + 9100;
+    private readonly int _first = PortBase.FindForDovecot();
     private Dictionary<string, string> _meta = [];
     private DovecotServer? _server;
 

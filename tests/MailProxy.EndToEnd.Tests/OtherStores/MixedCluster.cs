@@ -85,7 +85,7 @@ public sealed class MixedCluster : IAsyncLifetime
             return id;
         }
 
-        var first = PortBase.Find() + 9100;
+        var first = PortBase.FindForDovecot();
         var (doveadm, dsync) = (HeldPort.Take(), HeldPort.Take());
         await File.WriteAllTextAsync(_folder.File("doveadm.password"), InstalledCluster.DoveadmPassword);
         var moving = PageBlock.Read("moving-in.md", "Prepare a new Dovecot");

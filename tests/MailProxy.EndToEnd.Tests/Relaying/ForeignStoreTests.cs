@@ -28,7 +28,7 @@ public sealed class ForeignStoreTests : IAsyncLifetime
 
         // Dovecot's processes switch to other users, who must be able to traverse the folder.
         File.SetUnixFileMode(_folder.Path, (UnixFileMode)0b111_001_001);
-        _dovecot = new DovecotServer(new DovecotOptions(_folder.File("dovecot"), PortBase.Find() + 9100, DovecotTls.None));
+        _dovecot = new DovecotServer(new DovecotOptions(_folder.File("dovecot"), PortBase.FindForDovecot(), DovecotTls.None));
         await _dovecot.InstallAsync(_authority);
         _node = await RelayingNode.StartAsync(_folder, stores: 0, configuration =>
         {

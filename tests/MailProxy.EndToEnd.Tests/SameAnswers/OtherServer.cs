@@ -23,7 +23,7 @@ public sealed class OtherServer : IAsyncLifetime
         if (Programs.Has("dovecot"))
         {
             File.SetUnixFileMode(_folder.Path, Passable);
-            _server = new DovecotServer(new DovecotOptions(_folder.File("dovecot"), PortBase.Find() + 9100, DovecotTls.None));
+            _server = new DovecotServer(new DovecotOptions(_folder.File("dovecot"), PortBase.FindForDovecot(), DovecotTls.None));
             await _server.InstallAsync(new TestAuthority());
         }
     }
