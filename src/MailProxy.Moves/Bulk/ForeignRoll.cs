@@ -96,7 +96,12 @@ internal sealed class ForeignRoll(MoveContext context, ResidentJudge judge, Mail
     {
         var spelt = names.Where(name => name.Contains('@', StringComparison.Ordinal)).ToHashSet(StringComparer.Ordinal);
         var bare = names.Where(name => !spelt.Contains(name)).ToList();
-        HashSet<string> locals = bare.Count == 0 ? [] : [.. (everybody ?? []).Select(user => user.Split('@')[0])];
+        if (bare.Count == 0)
+        {
+            return spelt;
+        }
+
+        var locals = (everybody ?? []).Select(user => user.Split('@')[0]).ToHashSet(StringComparer.Ordinal);
         foreach (var (name, user) in bare.Zip(await judge.SpellAsync(bare, stop)))
         {
             if (user is not null || !locals.Contains(name))

@@ -156,7 +156,12 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
     private List<StoreMail> FindParted(StoreMail live)
     {
         var parted = OldCopies.ToList();
-        var successors = new Queue<StoreMail>(live.Live is null ? [] : [live]);
+        if (live.Live is null)
+        {
+            return parted;
+        }
+
+        var successors = new Queue<StoreMail>([live]);
         while (successors.TryDequeue(out var next))
         {
             foreach (var old in parted.FindAll(old => Continues(next, old)))

@@ -19,8 +19,14 @@ internal static class LocationText
         }
 
         string[] notes = [.. location.Stores.Select(store => store.Doubt).OfType<string>(), .. location.Commands.Select(command => $"To do: {command}")];
-        string[] rows = location.Stores.Count == 0 ? [] : [table.ToString()];
-        return string.Join('\n', [Headline(location), .. rows, .. notes.Select(ControlCharacters.Escape)]);
+        List<string> lines = [Headline(location)];
+        if (location.Stores.Count > 0)
+        {
+            lines.Add(table.ToString());
+        }
+
+        lines.AddRange(notes.Select(ControlCharacters.Escape));
+        return string.Join('\n', lines);
     }
 
     /// <summary>A row for each copy, and one for each store without any.</summary>

@@ -1,4 +1,4 @@
-using MailProxy.MoveApi;
+using MailProxy.Moves.Stores;
 using MailProxy.Routing.Rules;
 using MailProxy.Store.Http;
 
@@ -69,9 +69,7 @@ internal static class WhereaboutsReader
 
     private static async Task<OtherStore> AskAsync(StoreNode node, HttpClient? http, ILogger logger, CancellationToken stop)
     {
-        var target = new FenceTarget(
-            node.Id, node.Address, Port(StoreService.Imap, StoreService.Imaps), Port(StoreService.Pop3, StoreService.Pop3s), Port(StoreService.Lmtp));
-        var store = new OtherStore(target, node.State != StoreState.Offline, null);
+        var store = new OtherStore(StoreApiMover.FenceTargetOf(node), node.State != StoreState.Offline, null);
         if (http is null || !HasApi(node))
         {
             return store;
@@ -85,8 +83,6 @@ internal static class WhereaboutsReader
         }
 
         return store with { Moved = moved };
-
-        int? Port(params StoreService[] services) => services.Where(node.Ports.ContainsKey).Select(service => (int?)node.Ports[service]).FirstOrDefault();
     }
 
     private static void Warn(ILogger logger, string what, string why) => logger.LogWarning("{What}: {Why}. {Advice}", what, why.TrimEnd('.'), Advice);

@@ -71,7 +71,13 @@ internal sealed class IdentityGuard(StoreConfig config, ILogger logger, TimeProv
     /// <summary>Call this before the store registers.</summary>
     /// <exception cref="StoreNameTakenException">Consul knows another folder.</exception>
     /// <exception cref="ConsulException">Consul did not answer.</exception>
-    public Task AdmitAsync(CancellationToken stop) => _isAdmitted ? Task.CompletedTask : CheckAsync(stop);
+    public async Task AdmitAsync(CancellationToken stop)
+    {
+        if (!_isAdmitted)
+        {
+            await CheckAsync(stop);
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -103,9 +109,15 @@ internal sealed class IdentityGuard(StoreConfig config, ILogger logger, TimeProv
         while (true)
         {
             await Task.Delay(CheckEvery, time, _loop.Token);
+            if (!_isAdmitted)
+            {
+                // The registration makes the first check, and stops the store if it fails.
+                continue;
+            }
+
             try
             {
-                await (_isAdmitted ? CheckAsync(_loop.Token) : Task.CompletedTask);
+                await CheckAsync(_loop.Token);
             }
             catch (ConsulException error)
             {
