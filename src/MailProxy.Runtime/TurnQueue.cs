@@ -33,7 +33,17 @@ public sealed class TurnQueue(int least, int mostWaiting, TimeProvider time)
     private long _crowdedAnswer = long.MinValue;
     private ITimer? _timer;
 
-    public int Waiting => _waiting.Count;
+    /// <summary>Takes the lock, so that a request counts only when its timer runs.</summary>
+    public int Waiting
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _waiting.Count;
+            }
+        }
+    }
 
     /// <summary>True if the server has answered a request after this timestamp, while others waited. A server that does so is busy, and not dead.</summary>
     public bool WasBusySince(long timestamp) => Volatile.Read(ref _crowdedAnswer) > timestamp;
