@@ -55,6 +55,9 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
 
         // The test advances the clock until a store times out. The sender must not time out as well.
         rig.Limits.RelayIdle = rig.Limits.RelayEnvelope = rig.Limits.RelayMessage = TimeSpan.FromHours(20);
+
+        // Nor may a sender that is still writing seem to pause. The proxy would leave the stalled connection, and deliver on a new one.
+        rig.Relay.SenderPatience = TimeSpan.FromHours(20);
         string[] offers = ["PIPELINING", "8BITMIME", .. isChunked ? ["CHUNKING"] : Array.Empty<string>()];
         rig.Router.AddStore("store-1", step == StoreStep.Tls ? StoreTlsMode.StartTls : StoreTlsMode.None);
         await using var bad =

@@ -22,6 +22,9 @@ public abstract class RelayPaceSuite(RigTransport on)
         // The timeout for the whole message is not tested here, and must not expire on a busy machine.
         rig.Limits.RelayVerdict = TimeSpan.FromHours(20);
 
+        // A sender that is still writing must not seem to pause, which would begin the delivery again.
+        rig.Relay.SenderPatience = TimeSpan.FromHours(20);
+
         // Only the slow store's reads advance the clock, so no other timeout can expire on a busy machine.
         async ValueTask ReadSlowlyAsync(long octets, CancellationToken stop)
         {

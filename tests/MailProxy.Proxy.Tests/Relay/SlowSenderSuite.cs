@@ -60,6 +60,21 @@ public abstract class SlowSenderSuite(RigTransport on)
     }
 
     [Fact]
+    public async Task A_store_that_has_stalled_before_a_pause_gets_the_message_once_on_a_new_connection()
+    {
+        await using var rig = new ProxyRig(on);
+        await using var store = new CountingStore(await rig.StoreAsync("store-1", 24));
+        store.Break(StoreStep.MidData, StoreTrouble.Stalls);
+        var client = await rig.BeginAsync(MailProtocol.Mx, Alice);
+        await client.SayAsync("DATA", "354 *");
+        await client.SendAsync("Subject: x\r\n\r\n" + RelayScripts.APiece);
+        await Eventually.TrueAsync(() => store.ReachedAsync.IsCompleted);
+        await rig.PauseUntilAsync(() => !rig.Node.Claims.IsActive(Alice));
+        await client.SayAsync("the end\r\n.");
+        Assert.Equal(1, store.CopiesOf(Alice, "the end"));
+    }
+
+    [Fact]
     public async Task Only_a_few_senders_are_waited_for()
     {
         await using var rig = new ProxyRig(on);
