@@ -8,6 +8,9 @@ namespace MailProxy.ForeignStores.Clients;
 /// <param name="http">Has the API's address, no time limit, and a new connection for each request.</param>
 internal sealed class Doveadm(HttpClient http, string store, string password, TimeProvider time)
 {
+    /// <summary>EX_NOUSER of sysexits.h.</summary>
+    public const int NoSuchUser = 67;
+
     /// <summary>The exit code for a user, session or file that does not exist.</summary>
     public const int NotFound = 68;
 

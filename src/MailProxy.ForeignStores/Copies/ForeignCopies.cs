@@ -98,7 +98,13 @@ internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
     public async Task<PurgeResult> EraseAsync(
         MoveContext context, string user, StoreNode store, LockCheck requireLock, TextWriter notes, CancellationToken stop)
     {
-        var account = access.AccountOf(context, store, (await context.RereadAsync(user, stop))?.Login?.Name ?? user);
+        var known = await context.RereadAsync(user, stop);
+        var account = access.AccountOf(context, store, known?.Login?.Name ?? user);
+        if (known is null)
+        {
+            await new Namesakes(context, account, access.DoveadmOf(context, store)).RequireNoneAsync(stop);
+        }
+
         return await Erasure.RunAsync(context, user, await OldCopy.ReadAsync(account, stop), requireLock, notes, stop);
     }
 

@@ -9,9 +9,6 @@ namespace MailProxy.ForeignStores.Locating;
 /// </summary>
 internal sealed class DovecotLooks(Doveadm doveadm, string store)
 {
-    // EX_NOUSER of sysexits.h.
-    private const int NoSuchUser = 67;
-
     private string? _lastFailure;
 
     /// <summary>Returns an answer for each user, in their order.</summary>
@@ -92,7 +89,7 @@ internal sealed class DovecotLooks(Doveadm doveadm, string store)
             {
                 rooted.Add((index, RootOf(path)));
             }
-            else if (answer.Exit is not (NoSuchUser or Doveadm.NotFound))
+            else if (answer.Exit is not (Doveadm.NoSuchUser or Doveadm.NotFound))
             {
                 answers[index] = Refused("mailbox path", looks[index], answer);
             }

@@ -1,4 +1,5 @@
 using MailProxy.EndToEnd.Tests.Dovecot;
+using MailProxy.EndToEnd.Tests.Mistakes;
 using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Routing.Tests.Contract;
 using MailProxy.Testing;
@@ -179,6 +180,24 @@ public sealed class DisasterTests
         await site.DoAsync($"set-aside restore {Alice}");
         await site.DoAsync($"user unlock {Alice}");
         await site.RequireAllMailOnceAsync();
+    }
+
+    [Fact]
+    public async Task A_name_that_a_Dovecot_takes_for_a_users_is_erased_only_when_that_user_is_gone()
+    {
+        const string Erase = "user erase bob@old.example --confirm bob@old.example";
+        await using var site = new DisasterSite(Homes.Keys);
+        var dovecot = (RealDovecot)site.Stores["maildir"];
+        dovecot.More = $"mail_location = maildir:{dovecot.Disk}/%n/Maildir";
+        await site.StartAsync(Homes);
+        await site.DeliverAsync(Bob);
+
+        Assert.Contains($"opens the mail of {Bob}", (await site.RunAsync(Erase)).Expect(1).Output);
+        await site.RequireAllMailOnceAsync();
+
+        site.Users.Remove(Bob);
+        site.WriteDirectory(new(Homes.Where(home => home.Key != Bob)));
+        Assert.Contains("at maildir: 1 messages", await site.DoAsync(Erase));
     }
 
     private static List<string> LinesOf(string heading, int block = 0, string page = Page) =>

@@ -16,6 +16,9 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
 
     public override int ImapsPort => _first + 93;
 
+    /// <summary>Settings that come after all others.</summary>
+    public string More { get; set; } = "";
+
     public async Task InstallAsync(SiteFiles files, GuardedConsul consul, RealStore? imapcHost)
     {
         var ports = new Dictionary<string, int> { ["imap"] = _first + 43, ["pop3"] = _first + 10, ["lmtp"] = _first + 24, ["sieve"] = _first + 41 };
@@ -75,7 +78,7 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
                 """;
         }
 
-        _server = new(new(files[Id], _first, DovecotTls.Required) { Mail = homes, More = text });
+        _server = new(new(files[Id], _first, DovecotTls.Required) { Mail = homes, More = $"{text}\n{More}\n" });
         await _server.InstallAsync(files.Authority);
         _meta = new(ports.ToDictionary(port => port.Key, port => $"{port.Value}")) { ["login"] = "master" };
         await RegisterAsync(consul);

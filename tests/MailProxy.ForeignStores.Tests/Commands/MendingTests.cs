@@ -184,6 +184,38 @@ public sealed class MendingTests
     }
 
     [Theory]
+    [InlineData("alice@old.example", true, "opens the mail of alice@example.org")]
+    [InlineData("info@example.org", true, "opens the mail of alice@example.org")]
+    [InlineData("alice@old.example", false, "ignores its domain")]
+    public async Task A_name_that_a_Dovecot_takes_for_a_users_is_no_closed_account(string name, bool hasList, string reason)
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        rig.Users.Known = [Alice];
+        rig.Users.Listed = hasList ? [Alice] : null;
+        ((MemoryDovecot)rig.Old).NameOf = typed => typed.Split('@')[0] is "alice" or "info" ? Alice : typed;
+
+        Assert.Contains(reason, await rig.FailAsync(Erase with { User = name, Confirm = name }));
+
+        Assert.Equal("a b", rig.Old.Bodies(Alice));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_closed_account_is_erased_beside_a_namesake_with_mail_of_its_own(bool hasList)
+    {
+        const string Gone = "alice@old.example";
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        rig.Users.Known = [Alice];
+        rig.Users.Listed = hasList ? [Alice] : null;
+        rig.Old.Deliver(Gone, "x");
+
+        await rig.DoAsync(Erase with { User = Gone, Confirm = Gone });
+
+        Assert.Equal(("", "a b"), (rig.Old.Bodies(Gone), rig.Old.Bodies(Alice)));
+    }
+
+    [Theory]
     [InlineData(null)]
     [InlineData("bob@example.org")]
     public void An_erasure_needs_the_name_again(string? confirm) => Assert.Contains("--confirm", (Erase with { Confirm = confirm }).Problem());

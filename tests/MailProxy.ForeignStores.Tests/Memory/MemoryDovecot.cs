@@ -54,6 +54,9 @@ internal sealed class MemoryDovecot : MemoryStore
     /// <summary>The homes that <c>fs iter-dirs</c> does not show. Null if it cannot list the homes at all.</summary>
     public string[]? HiddenHomes { get; set; } = [];
 
+    /// <summary>The name into which the userdb turns one that doveadm gets.</summary>
+    public Func<string, string> NameOf { get; set; } = name => name;
+
     public string DoveadmPassword { get; set; } = Password;
 
     /// <summary>This many of the next backups find the user locked by another.</summary>
@@ -102,7 +105,7 @@ internal sealed class MemoryDovecot : MemoryStore
             return Error(0, "unknownMethod");
         }
 
-        var user = $"{given["user"]}";
+        var user = NameOf($"{given["user"]}");
         if (given.Any(parameter => !known.Contains(parameter.Key)) || (known[0] == "user" && user.Length == 0))
         {
             return Error(0, "invalidRequest");
