@@ -142,6 +142,20 @@ public sealed class ArchiveBucketTests(ArchiveBucketTests.Service service) : ICl
     }
 
     [Fact]
+    public async Task A_list_that_is_cut_short_is_not_taken_for_the_whole_bucket()
+    {
+        await using var store = await OpenStoreAsync();
+        await DeliverAsync(store, "mail", 1, Alice);
+        await RunAsync(store);
+        _front.Edit = ("<IsTruncated>false</IsTruncated>", "<IsTruncated>true</IsTruncated> ");
+
+        var items = new MailDesk(store.Engine, ownsEngine: false).ReadAsync(new(MailRequestKind.RebuildArchive, null), Stop);
+
+        var refusal = await Assert.ThrowsAnyAsync<IOException>(async () => await items.ToListAsync(Stop));
+        Assert.Contains("cuts its list short", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_list_is_rebuilt_from_the_bucket_and_expires_only_on_request()
     {
         await using (var lost = await OpenStoreAsync())

@@ -31,6 +31,9 @@ internal sealed class BucketFront : IAsyncDisposable
     /// <summary>Returns the status with which a request is refused, or null.</summary>
     public Func<BucketRequest, int?> Judge { get; set; } = _ => null;
 
+    /// <summary>Replaces a text in the service's answers by one of the same length.</summary>
+    public (string Old, string New)? Edit { get; set; }
+
     public ConcurrentQueue<BucketRequest> Refused { get; } = new();
 
     public Task StartAsync() => _app.StartAsync();
@@ -81,6 +84,11 @@ internal sealed class BucketFront : IAsyncDisposable
 
         if (await answer.Content.ReadAsByteArrayAsync() is { Length: > 0 } content)
         {
+            if (Edit is var (old, replacement))
+            {
+                content = Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(content).Replace(old, replacement, StringComparison.Ordinal));
+            }
+
             await context.Response.Body.WriteAsync(content);
         }
     }

@@ -133,6 +133,11 @@ internal sealed class ArchiveBucket : IDisposable
         {
             var page = await CallAsync(() => _client.ListObjectsV2Async(request, stop), stop);
             yield return page.S3Objects?.ConvertAll(one => (one.Key, one.Size ?? 0)) ?? [];
+            if (page.IsTruncated == true && string.IsNullOrEmpty(page.NextContinuationToken))
+            {
+                throw new ArchiveRefusalException($"The bucket {_bucket} cuts its list short, and does not say where it goes on (ListObjectsV2).");
+            }
+
             request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
         }
         while (request.ContinuationToken is not null);
