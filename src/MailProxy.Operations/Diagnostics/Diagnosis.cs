@@ -1,3 +1,4 @@
+using MailProxy.MoveApi;
 using MailProxy.Moves.Locating;
 using MailProxy.Routing.Rules;
 

@@ -1,3 +1,4 @@
+using MailProxy.MoveApi;
 using MailProxy.Transport.Serving;
 
 namespace MailProxy.Operations.Diagnostics;
@@ -38,7 +39,7 @@ internal static class RefusalDiagnosis
 
         // If somebody guesses passwords of several users from one address, the address itself is blocked. To end this block, the command must name the address.
         var address = ProxyCodes.Of(last) == AdminCodes.AddressBlocked ? $" --client {last.Client.Split('/')[0]}" : "";
-        var unblock = $"mailproxy user unblock {user}{address}{config}";
+        var unblock = $"mailproxy user unblock {ShellWord.Of(user)}{address}{config}";
         if (wrong is null)
         {
             return new(

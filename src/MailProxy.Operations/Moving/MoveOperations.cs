@@ -1,3 +1,4 @@
+using MailProxy.MoveApi;
 using MailProxy.Moves.Bulk;
 
 namespace MailProxy.Operations.Moving;

@@ -1,3 +1,5 @@
+using MailProxy.MoveApi;
+
 namespace MailProxy.Operations.Users;
 
 public abstract record HoldRequest : Request<HoldAnswer>
@@ -14,6 +16,7 @@ public sealed record ReleaseUserRequest : HoldRequest;
 public sealed record HoldAnswer(string User, string Store, string State) : Answer
 {
     internal override string ToText() => State == "held"
-        ? $"{User} is on hold: new logins and mail wait. Open sessions go on until you end them: mailproxy sessions kick {User}\nTo end the hold: mailproxy user release {User}"
+        ? $"{User} is on hold: new logins and mail wait. Open sessions go on until you end them: mailproxy sessions kick {ShellWord.Of(User)}\n"
+            + $"To end the hold: mailproxy user release {ShellWord.Of(User)}"
         : $"{User} can log in again, at {Store}.";
 }

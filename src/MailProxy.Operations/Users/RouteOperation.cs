@@ -1,3 +1,5 @@
+using MailProxy.MoveApi;
+
 namespace MailProxy.Operations.Users;
 
 /// <summary>
@@ -15,7 +17,7 @@ internal static class RouteOperation
         if (cluster.Settings.Routing is { Mode: RoutingMode.Static, Stores.Count: 0 })
         {
             throw new OperationException(
-                $"Routing:Stores is empty: the service in Directory:HttpAuth names the server at each login. To ask it: mailproxy user test {name}");
+                $"Routing:Stores is empty: the service in Directory:HttpAuth names the server at each login. To ask it: mailproxy user test {ShellWord.Of(name)}");
         }
 
         using var timeout = new CancellationTokenSource(Patience, call.Cluster.Time);

@@ -1,4 +1,5 @@
 using MailProxy.Directory.Editing;
+using MailProxy.MoveApi;
 
 namespace MailProxy.Commands;
 
@@ -74,7 +75,7 @@ internal static class UserAddCommand
         }
 
         var domain = name[(name.LastIndexOf('@') + 1)..];
-        return document.Has(name) ? $"{name} is in {file.Path} already. Another password: mailproxy user password {name}"
+        return document.Has(name) ? $"{name} is in {file.Path} already. Another password: mailproxy user password {ShellWord.Of(name)}"
             : document.HasDomain(domain) || document.HasNoDomains || takesDomain ? null
             : $"{domain} is not a domain in {file.Path}. To add it: --new-domain";
     }

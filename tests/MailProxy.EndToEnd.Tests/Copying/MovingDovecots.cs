@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.EndToEnd.Tests.Shipped;
-using MailProxy.Moves;
+using MailProxy.MoveApi;
 using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Copying;

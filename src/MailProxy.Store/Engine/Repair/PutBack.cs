@@ -195,7 +195,8 @@ internal sealed class PutBack(StoreEngine engine)
         HashSet<string> away = new(StringComparer.Ordinal);
         var import = new MailImport(engine, _counts) { KeepsOtherScripts = true, PassesRefusals = true };
         await import.RunAsync(MailTar.ReadAsync(file, null, Array.MaxLength, stop).Where(IsServed), stop);
-        _counts.Problems.AddRange(away.Select(name => $"{name} has moved away. On the user's store, run: mailproxy store restore {path} --user {name}"));
+        _counts.Problems.AddRange(away.Select(name =>
+            $"{name} has moved away. On the user's store, run: mailproxy store restore {path} --user {ShellWord.Of(name)}"));
 
         bool IsServed(MailItem item)
         {

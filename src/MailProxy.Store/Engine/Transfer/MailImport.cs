@@ -155,7 +155,8 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         if (departure is not null && _parts.Users.Read(user, state => !state.Mailboxes.IsEmpty))
         {
             // The store has been serving this user, so it may know better than the routes.
-            counts.Problems.Add($"{user} seems to live at {departure.To.Store}, but had mail here, and is still served here. Run mailproxy locate {user}");
+            counts.Problems.Add(
+                $"{user} seems to live at {departure.To.Store}, but had mail here, and is still served here. Run mailproxy locate {ShellWord.Of(user)}");
             return;
         }
 
