@@ -9,6 +9,15 @@ public sealed record Holding(string User)
     /// <summary>The counters of that mail's INBOX.</summary>
     public InboxCounters? Inbox { get; init; }
 
+    /// <summary>The UIDs that this INBOX last skipped, or null.</summary>
+    public SkippedUids? Skipped { get; init; }
+
+    /// <summary>The id of the move that brought the user, or null. A backup does not have it.</summary>
+    public string? Arrival { get; init; }
+
+    /// <summary>The id of the move that took the user away, or null.</summary>
+    public string? Departure { get; init; }
+
     /// <summary>Null if no move is bringing the user.</summary>
     public MailSize? Staged { get; init; }
 
@@ -32,3 +41,7 @@ public sealed record MailSize(long Messages, long Octets, DateTimeOffset? Newest
 
 /// <summary>By these a mailbox is known again at another store.</summary>
 public sealed record InboxCounters(uint UidValidity, uint UidNext);
+
+/// <summary>No message has one of these UIDs. The store skipped them when it may have gone back in time, or their mail was deleted.</summary>
+/// <param name="End">The first UID above them.</param>
+public sealed record SkippedUids(uint First, uint End);

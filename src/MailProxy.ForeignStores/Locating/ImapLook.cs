@@ -29,6 +29,7 @@ internal static class ImapLook
             Late = (await LateMail.FindAsync(copy, record, stop)).Count,
             Inbox = inbox is null ? null : new(inbox.UidValidity, record.Marks.Find(inbox) ?? inbox.UidNext),
             MergedInto = record.MergedInto,
+            Departure = record.Move,
         };
     }
 

@@ -47,7 +47,19 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
             return (next.Live ?? next.Old) is { Messages: > 0 } || expected?.UidValidity == next.Inbox?.UidValidity;
         }
 
-        return next.Inbox is { } inbox && inbox.UidValidity == expected.UidValidity && inbox.UidNext >= expected.UidNext;
+        if (next.Inbox is not { } inbox || inbox.UidValidity != expected.UidValidity || inbox.UidNext < expected.UidNext)
+        {
+            return false;
+        }
+
+        // A store that remembers the move has not gone back behind it.
+        if (old.MergedInto is null && next.Arrival is not null && next.Arrival == old.Departure)
+        {
+            return true;
+        }
+
+        // After a restore, new mail gets UIDs above those that the lost messages had.
+        return next.Skipped is not { } skipped || expected.UidNext <= skipped.First || expected.UidNext >= skipped.End;
     }
 
     private UserLocation JudgeStranger()

@@ -16,6 +16,9 @@ internal sealed class StoreLooks(MoveContext context)
             RefersTo = holding.RefersTo,
             Inbox = holding.Inbox,
             MergedInto = holding.MergedInto,
+            Skipped = holding.Skipped,
+            Arrival = holding.Arrival,
+            Departure = holding.Departure,
         };
     }
 

@@ -32,6 +32,15 @@ public sealed record StoreMail(string Store)
     /// <inheritdoc cref="Holding.MergedInto"/>
     internal InboxCounters? MergedInto { get; init; }
 
+    /// <inheritdoc cref="Holding.Skipped"/>
+    internal SkippedUids? Skipped { get; init; }
+
+    /// <inheritdoc cref="Holding.Arrival"/>
+    internal string? Arrival { get; init; }
+
+    /// <inheritdoc cref="Holding.Departure"/>
+    internal string? Departure { get; init; }
+
     /// <summary>True if no command can ask this store as it is set up. False if it has only failed to answer.</summary>
     internal bool CannotBeAsked { get; init; }
 

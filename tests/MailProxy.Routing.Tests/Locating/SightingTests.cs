@@ -59,6 +59,19 @@ public sealed class SightingTests
         Assert.Equal(LocateVerdict.Right, new Sighting("alice@example.org", "a", stores).Judge().Verdict);
     }
 
+    [Theory]
+    [InlineData(2, null, LocateVerdict.Split)]
+    [InlineData(2, "an earlier move", LocateVerdict.Split)]
+    [InlineData(2, "move", LocateVerdict.Right)]
+    [InlineData(3, null, LocateVerdict.Right)]
+    public void Skipped_UIDs_do_not_continue_an_old_copy_unless_the_store_remembers_the_move(uint first, string? arrival, LocateVerdict verdict)
+    {
+        var live = Parse("L2.7.100001", 0) with { Skipped = new(first, 100_000), Arrival = arrival };
+        var old = Parse("O2.7.3", 1) with { Departure = "move" };
+
+        Assert.Equal(verdict, new Sighting("alice@example.org", "a", [live, old]).Judge().Verdict);
+    }
+
     [Fact]
     public void Names_are_sorted_as_their_octets()
     {

@@ -27,7 +27,8 @@ public abstract class HoldingsTests(EngineKind engine) : TwoStores(engine)
         Assert.Null(second.Next);
         Assert.Equal([Alice, .. many, "zed@example.org"], first.Users.Concat(second.Users).Select(holding => holding.User));
         Assert.Equal((null, 1), (second.Users[^1].Own, second.Users[^1].Staged?.Messages));
-        Assert.Equal(first.Users[0] with { RefersTo = "store-2" }, old);
+        Assert.Equal(first.Users[0] with { RefersTo = "store-2", Arrival = null, Departure = "m-1" }, old);
+        Assert.Equal("m-1", first.Users[0].Arrival);
         Assert.True(old is { Own: { Messages: 1, Octets: 12, Newest: not null }, Inbox.UidNext: 2 });
     }
 

@@ -30,7 +30,8 @@ internal static class StoreRecords
 
     public static byte[] Write(MailboxCounters counters)
     {
-        var hasFloors = counters.UidFloor > counters.UidNext || counters.ModSeqFloor > 0;
+        // A floor that UIDNEXT has reached still shows which UIDs were skipped.
+        var hasFloors = counters.UidFloor > counters.UidNext || counters.ModSeqFloor > 0 || counters is { UidFloor: > 0, Usage: not null };
         var value = new byte[hasFloors ? CountersLengthWithFloors : counters.Usage is null ? CountersLengthWithoutUsage : CountersLength];
         if (hasFloors)
         {

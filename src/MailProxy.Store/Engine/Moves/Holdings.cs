@@ -14,10 +14,14 @@ internal sealed class Holdings(StoreParts parts)
         var mailboxes = MailboxesOf(user);
         var scripts = parts.Filters.ReadScripts(user)?.Texts.Count ?? 0;
         var hasOwn = mailboxes.Count > 0 || scripts > 0;
+        var (inbox, skipped) = mailboxes.TryGetValue("INBOX", out var found) ? CountersOf(found) : default;
         return new(user)
         {
             Own = hasOwn ? Weigh(mailboxes) with { Scripts = scripts } : null,
-            Inbox = mailboxes.TryGetValue("INBOX", out var inbox) ? CountersOf(inbox) : null,
+            Inbox = inbox,
+            Skipped = skipped,
+            Arrival = record.Activated,
+            Departure = record.Fence?.Move,
             Staged = record.Stage is null ? null : Weigh(MailboxesOf(StagedCopy.StagedUserOf(user))),
             RefersTo = record.Fence?.To.Store,
             MergedInto = record.Fence?.MergedInto,
@@ -77,21 +81,28 @@ internal sealed class Holdings(StoreParts parts)
         .ToDictionary();
 
     // UIDs that a setback has skipped were never given out, and would make a restored mailbox look newer than its old copy.
-    private InboxCounters CountersOf(MailboxRecord inbox)
+    private (InboxCounters? Inbox, SkippedUids? Skipped) CountersOf(MailboxRecord inbox)
     {
         var counters = parts.Database.ReadCounters(inbox.Id);
-        if (counters.UidNext != counters.UidFloor)
+        if (counters.UidFloor == 0 || counters.UidNext < counters.UidFloor)
         {
-            return new(inbox.UidValidity, counters.UidNext);
+            return (new(inbox.UidValidity, counters.UidNext), null);
         }
 
-        uint last = 0;
+        uint aboveLast = 1;
         parts.Database.Scan(StoreTable.Messages, StoreKeys.Number(inbox.Id), (key, _) =>
         {
-            last = StoreKeys.UidOf(key);
+            var uid = StoreKeys.UidOf(key);
+            if (uid >= counters.UidFloor)
+            {
+                return false;
+            }
+
+            aboveLast = uid + 1;
             return true;
         });
-        return new(inbox.UidValidity, last + 1);
+        var uidNext = counters.UidNext == counters.UidFloor ? aboveLast : counters.UidNext;
+        return (new(inbox.UidValidity, uidNext), new(aboveLast, counters.UidFloor));
     }
 
     private MailSize Weigh(Dictionary<string, MailboxRecord> mailboxes)
