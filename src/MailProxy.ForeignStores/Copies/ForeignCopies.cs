@@ -53,11 +53,16 @@ internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
         var lacking = Matching.FindUnpaired(old.Mail, present);
         var record = all ? null : old.Record;
         var scripts = (await source.ReadScriptsAsync(stop) ?? Scripts.None).All.Where(script => script.Digest != Probes.Script.Digest);
+        var wanted = lacking.FindAll(mail => record is null || record.IsLate(mail));
         var result = await live.ByImapAsync(
             async session =>
             {
-                var adder = new MailAdder(live, session, mailbox, createsFolders: true) { Present = old.Mail.Count - lacking.Count };
-                await adder.CopyAsync(source, lacking.FindAll(mail => record is null || record.IsLate(mail)), stop);
+                var adder = new MailAdder(live, session, mailbox, createsFolders: true)
+                {
+                    Present = old.Mail.Count - lacking.Count,
+                    Spare = Matching.FindUnpaired(present, old.Mail).CountBy(mail => mail.Digest).ToDictionary(),
+                };
+                await adder.CopyAsync(source, wanted, stop);
                 foreach (var script in scripts.Where(script => record is null || (record.IsListed && !record.WasCopied(script))))
                 {
                     await adder.AddAsync(script, stop);
@@ -66,6 +71,12 @@ internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
                 return adder.Result;
             },
             stop);
+        if (wanted.Count < lacking.Count)
+        {
+            await notes.WriteLineAsync(
+                $"{source.Node.Id} has {lacking.Count - wanted.Count} older messages that the live mailbox has lost or deleted. To add them, give --all.");
+        }
+
         if (result.Problems.Count > 0)
         {
             return result;
@@ -73,7 +84,7 @@ internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
 
         // If the routes lead to an old copy, the source must stay as it is, or no store would serve the user.
         var isWhole = record is null && old.Mail.Count > 0;
-        if (isWhole && mailbox is { Mark: null, Inbox: { } inbox })
+        if (isWhole && await live.ReadAsync(stop, withMessages: false) is { Mark: null, Inbox: { } inbox })
         {
             await requireRoute(stop);
             await MergedCopy.MarkAsync(old, live, new(inbox.UidValidity, inbox.UidNext), scripts, context, notes, stop);

@@ -10,11 +10,15 @@ internal sealed class MailAdder(Account live, ImapSession session, Mailbox mailb
 
     private readonly Dictionary<string, string> _names = [];
     private readonly List<string> _problems = [];
+    private readonly List<string> _notes = [];
     private long _added;
 
     public long Present { get; set; }
 
-    public MergeResult Result => new(_added, Present, _problems);
+    /// <summary>Counts the digests of the live messages that have no equal at the source.</summary>
+    public Dictionary<UInt128, int> Spare { get; init; } = [];
+
+    public MergeResult Result => new(_added, Present, _problems) { Notes = _notes };
 
     public static async Task<MergeResult> CopyAsync(Account source, List<Mail> mail, Account live, bool createsFolders, CancellationToken stop)
     {
@@ -49,13 +53,17 @@ internal sealed class MailAdder(Account live, ImapSession session, Mailbox mailb
                 await from.ExamineAsync(folder.Key, stop);
                 foreach (var one in folder)
                 {
-                    if (!one.IsUnreadable && await from.FetchAsync(one.Uid, stop) is var (content, date) && MailDigest.Of(content) == one.Digest)
+                    if (one.IsUnreadable || await from.FetchAsync(one.Uid, stop) is not var (content, date) || MailDigest.Of(content) != one.Digest)
                     {
-                        await AddAsync(one.Folder, one.Message.Flags, date, content, stop);
+                        NoteProblem($"UID {one.Uid} of {one.Folder.Path} at {source.Node.Id} cannot be read, or has just changed");
+                    }
+                    else if (TryTakeSpare(MboxForm.DigestOf(content)))
+                    {
+                        Present++;
                     }
                     else
                     {
-                        NoteProblem($"UID {one.Uid} of {one.Folder.Path} at {source.Node.Id} cannot be read, or has just changed");
+                        await AddAsync(one.Folder, one.Message.Flags, date, content, stop);
                     }
                 }
             }
@@ -69,6 +77,10 @@ internal sealed class MailAdder(Account live, ImapSession session, Mailbox mailb
         {
             name = await FindFolderAsync(folder, stop);
             _names[folder.Path] = name;
+            if (name == "INBOX" && folder.Path != "INBOX")
+            {
+                _notes.Add($"{live.Node.Id} cannot have the folder {PrintableText.Of(folder.Path)}, so its mail goes to the INBOX");
+            }
         }
 
         // With \Deleted, the user's next expunge would remove the message unseen.
@@ -97,6 +109,17 @@ internal sealed class MailAdder(Account live, ImapSession session, Mailbox mailb
     // RFC 9051 9: a flag is an atom, perhaps after a backslash.
     private static bool IsFlag(string flag) =>
         flag.TrimStart('\\') is { Length: > 0 } atom && atom.All(one => one is > ' ' and < '\x7f' && !"(){%*\"\\]".Contains(one));
+
+    private bool TryTakeSpare(UInt128 digest)
+    {
+        if (Spare.GetValueOrDefault(digest) == 0)
+        {
+            return false;
+        }
+
+        Spare[digest]--;
+        return true;
+    }
 
     private async Task<string?> AddAsync(SieveClient sieve, Script script, CancellationToken stop)
     {

@@ -3,7 +3,7 @@ namespace MailProxy.ForeignStores.Copies;
 /// <summary>Marks a mailbox as an old copy after the live one has got all of its mail. <c>user serve</c> undoes that.</summary>
 internal static class MergedCopy
 {
-    /// <param name="into">The live mailbox's INBOX before the merge.</param>
+    /// <param name="into">The live mailbox's INBOX after the merge.</param>
     /// <exception cref="MoveException">The stores see the same files, so the mark would show in the live mailbox.</exception>
     public static async Task MarkAsync(
         OldCopy old, Account live, InboxCounters into, IEnumerable<Script> scripts, MoveContext context, TextWriter notes, CancellationToken stop)

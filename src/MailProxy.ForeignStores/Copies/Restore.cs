@@ -5,12 +5,14 @@ namespace MailProxy.ForeignStores.Copies;
 internal sealed class Restore(Account live, string user)
 {
     private Dictionary<UInt128, int> _present = [];
+    private HashSet<UInt128> _atStart = [];
 
     public async Task<IReadOnlyList<MergeResult>> RunAsync(IReadOnlyList<IAsyncEnumerable<MailItem>> files, CancellationToken stop)
     {
         var mail = (await live.ReadAsync(stop)).AllMail();
         await live.DigestAsync(mail, stop);
         _present = mail.CountBy(one => one.Digest).ToDictionary();
+        _atStart = [.. _present.Keys];
         var results = new List<MergeResult>();
         foreach (var file in files)
         {
@@ -84,6 +86,11 @@ internal sealed class Restore(Account live, string user)
         await message.Content!.CopyToAsync(buffer, stop);
         var content = buffer.GetBuffer().AsMemory(0, (int)buffer.Length);
         var digest = MailDigest.Of(content.Span);
+        if (!_present.ContainsKey(digest) && MboxForm.DigestOf(content.Span) is var changed && _atStart.Contains(changed))
+        {
+            digest = changed;
+        }
+
         places.TryAdd(digest, []);
         places[digest].Add((folder.Path, message.Uid));
         if (places[digest].Count <= _present.GetValueOrDefault(digest))

@@ -11,4 +11,8 @@ internal sealed record PurgeResult(
 /// <param name="Added">The messages and scripts that the live mailbox has got.</param>
 /// <param name="Present">Those that it had already.</param>
 /// <param name="Problems">A sentence for each thing that was not added.</param>
-internal sealed record MergeResult(long Added, long Present, IReadOnlyList<string> Problems);
+internal sealed record MergeResult(long Added, long Present, IReadOnlyList<string> Problems)
+{
+    /// <summary>A sentence for each folder whose mail went elsewhere.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+}

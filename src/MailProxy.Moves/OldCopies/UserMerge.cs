@@ -52,6 +52,7 @@ internal sealed class UserMerge(MoveContext context, CommandReport report)
         string[] lines =
         [
             $"{end.Added} messages and scripts were added for {user} at {end.Store}; {end.Present} were there already.",
+            .. _results.SelectMany(result => result.Notes).Distinct().Select(note => $"  note: {note}"),
             .. _restored.Select(place => $"  restored, and kept: {place}"),
             .. _problems.Select(problem => $"  not done: {problem}"),
         ];

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MailKit.Net.Imap;
 using MailKit.Security;
+using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.Installed;
 using MailProxy.EndToEnd.Tests.Mistakes;
 using MailProxy.EndToEnd.Tests.Moves;
@@ -106,6 +107,23 @@ internal sealed class DisasterSite : IAsyncDisposable
                 everyMilliseconds: 200);
             _mail[user] = [.. _mail.GetValueOrDefault(user, []), id];
         }
+    }
+
+    /// <summary>Puts a message into the user's INBOX at a store, wherever the route leads.</summary>
+    public async Task DeliverAtAsync(string store, string user)
+    {
+        var id = $"letter-{++_letters}";
+        await AppendAtAsync(store, user, Letters.Message(id));
+        _mail[user] = [.. _mail.GetValueOrDefault(user, []), id];
+    }
+
+    /// <summary>Unlike MailKit, curl sends the message octet for octet.</summary>
+    public async Task AppendAtAsync(string store, string user, string message)
+    {
+        await File.WriteAllTextAsync(Files["message.eml"], message, TestContext.Current.CancellationToken);
+        string[] login = ["--user", $"{DovecotOptions.MasterUser}:{DovecotOptions.MasterPassword}", "--sasl-authzid", user, "--login-options", "AUTH=PLAIN"];
+        var inbox = $"imaps://127.0.0.1:{Stores[store].ImapsPort}/INBOX";
+        (await ForeignProgram.RunAsync("curl", ["-sS", "--insecure", .. login, "--upload-file", Files["message.eml"], inbox])).Expect(0);
     }
 
     /// <summary>The proxy follows a new pin within moments, so each mailbox is waited for.</summary>

@@ -110,6 +110,49 @@ public sealed class DisasterTests
     }
 
     [Fact]
+    public async Task A_restore_that_goes_back_behind_a_return_or_a_merge_is_found_also_after_new_mail()
+    {
+        await using var site = await StartAsync();
+        await site.MoveAsync(Bob, "store-1");
+        var store = site.Stores["store-1"];
+        await store.BackUpAsync(site.Files["backup.tar"]);
+        await site.MoveAsync(Alice, "store-2");
+        await site.DeliverAsync(Alice);
+        await site.MoveAsync(Alice, "store-1");
+        await site.DeliverAtAsync("mdbox", Bob);
+        await site.DoAsync($"user merge {Bob} --from mdbox");
+        await store.KillAsync();
+        store.EmptyDisk();
+
+        await store.RestoreAsync(site.Files["backup.tar"]);
+        await store.StartAsync();
+        await site.AwaitStoresAsync();
+        await site.DeliverAsync(Alice);
+        await MendAsync(site, LinesOf("Compare and mend"));
+
+        await site.RequireAllMailOnceAsync();
+    }
+
+    [Theory]
+    [InlineData("store-2")]
+    [InlineData("mdbox")]
+    public async Task A_second_merge_adds_nothing_although_mbox_changes_messages(string source)
+    {
+        await using var site = new DisasterSite(Homes.Keys);
+        var dovecot = (RealDovecot)site.Stores["maildir"];
+        dovecot.More = $"mail_location = mbox:{dovecot.Disk}/%u/mail\nmail_plugins =";
+        await site.StartAsync(Homes);
+        await site.DeliverAsync(Bob);
+        await site.AppendAtAsync(source, Bob, "Status: RO\r\nSubject: a\r\nX-Keywords: one\r\n two\r\n\r\nStatus: x\r\n");
+        await site.AppendAtAsync(source, Bob, "Subject: b\r\nContent-Length: 11\r\n\r\nFrom here\r\n");
+        await site.AppendAtAsync(source, Bob, "Subject: c\r\n\r\nno end");
+
+        Assert.Contains("3 messages and scripts were added", await site.DoAsync($"user merge {Bob} --from {source}"));
+
+        Assert.Contains("0 messages and scripts were added", await site.DoAsync($"user merge {Bob} --from {source} --all"));
+    }
+
+    [Fact]
     public async Task Old_homes_from_a_restored_directory_are_overruled()
     {
         await using var site = await StartAsync();
