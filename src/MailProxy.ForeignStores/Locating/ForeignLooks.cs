@@ -60,6 +60,11 @@ internal sealed class ForeignLooks(ForeignStoreAccess access, MoveContext contex
             return await AskByImapAsync(server, look, stop);
         }
 
+        if (StoreKinds.Of(server) == StoreKind.Dovecot && ForeignStoreAccess.HasWildcard(look.Login))
+        {
+            return CannotAsk($"{store.Id} was not asked, because doveadm takes * and ? for wildcards.");
+        }
+
         var needs = StoreKinds.Of(server) == StoreKind.Dovecot ? "Name a file in Admin:DoveadmPasswordFile" : "For a Dovecot, register doveadm's port";
         return CannotAsk($"{store.Id} was not asked, because a login may create a mailbox there. {needs}, or run 'mailproxy locate' with --log-in.");
     }

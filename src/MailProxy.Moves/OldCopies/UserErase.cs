@@ -1,4 +1,5 @@
 using MailProxy.Moves.Locating;
+using MailProxy.Routing;
 
 namespace MailProxy.Moves.OldCopies;
 
@@ -17,6 +18,7 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
 
         // An address is not resolved: a closed account's name may be an alias of somebody else by now.
         var user = PinLedger.Canonical(name);
+        RequirePlainName(user);
         await RequireClosedAsync(user, stop);
         await using var lease = await context.Moves.Locks.TakeAsync(user, context.Operator, report.CopierOutput, stop);
         var found = await new Locator(context, LocateLogins.Nowhere).SightAsync(user, stop);
@@ -41,11 +43,27 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
         return end.Done ? 0 : 1;
     }
 
+    // Dovecot may put a name into a path, and doveadm takes * and ? for wildcards. Either could reach another user's mail.
+    private static void RequirePlainName(string user)
+    {
+        if (user.AsSpan().ContainsAny('/', '*', '?') || ConsulKey.Problem(user) is not null)
+        {
+            throw new MoveException(
+                $"A store may take '{PrintableText.Of(user)}' for a path or a pattern, so nothing was erased. Give one user's name. "
+                + "If this is one, delete its mail at the store itself.");
+        }
+    }
+
     private async Task RequireClosedAsync(string user, CancellationToken stop)
     {
         if (await context.RereadAsync(user, stop) is null)
         {
             await RequireNoNamesakeAsync(user, stop);
+            if ((await context.LookUpAsync(user, stop)).Users is [var owner, ..])
+            {
+                await report.CopierOutput.WriteLineAsync($"{user} is no user's name, but an address of {owner.Name}, whose mail stays.");
+            }
+
             return;
         }
 

@@ -216,6 +216,37 @@ public sealed class MendingTests
     }
 
     [Theory]
+    [InlineData("./alice@example.org")]
+    [InlineData("/alice@example.org")]
+    [InlineData("*@example.org")]
+    [InlineData("a?ice@example.org")]
+    public async Task A_path_or_a_pattern_is_not_erased_and_can_be_looked_for(string name)
+    {
+        await using var rig = await StartAsync(Kind.Reference, Kind.Mdbox);
+        rig.Users.Known = [Alice];
+
+        Assert.Contains("for a path or a pattern", await rig.FailAsync(Erase with { User = name, Confirm = name }));
+        var (_, output) = await rig.RunAsync(new LocateRequest { User = name }, TestContext.Current.CancellationToken);
+
+        Assert.StartsWith($"{name}: ", output);
+        Assert.DoesNotContain("DoveadmPasswordFile", output);
+    }
+
+    [Fact]
+    public async Task A_merge_names_the_mail_that_it_leaves_out_or_puts_elsewhere()
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        await rig.DoAsync(Move);
+        rig.New.Disk[Alice, "Work"] = rig.New.Disk[Alice, "Work"] with { Messages = rig.New.Disk[Alice, "Work"].Messages.Clear() };
+        rig.Old.Deliver(Alice, "late", "MailProxy-own");
+
+        var output = await rig.DoAsync(Merge with { From = "old" });
+
+        Assert.Contains("old has 1 older messages that the live mailbox has lost or deleted. To add them, give --all.", output);
+        Assert.Contains("new cannot have the folder MailProxy-own, so its mail goes to the INBOX", output);
+    }
+
+    [Theory]
     [InlineData(null)]
     [InlineData("bob@example.org")]
     public void An_erasure_needs_the_name_again(string? confirm) => Assert.Contains("--confirm", (Erase with { Confirm = confirm }).Problem());
