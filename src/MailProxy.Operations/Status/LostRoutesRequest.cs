@@ -15,7 +15,10 @@ public sealed record LostRoutesAnswer(IReadOnlyList<LostKey> Value) : Answer<IRe
 
     internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
 
-    internal override string ToText() => Value.Count == 0 ? "No proxy uses a route that Consul has lost."
+    internal static string NoneLost(IReadOnlyList<UnansweredProxy> unanswered) =>
+        $"No proxy {(unanswered.Count == 0 ? "" : "that has answered ")}uses a route that Consul has lost.";
+
+    internal override string ToText() => Value.Count == 0 ? NoneLost(Unanswered)
         : string.Join('\n', Value.Select(lost => ControlCharacters.Escape($"{lost.Key} {Encoding.UTF8.GetString(lost.Value)}")));
 }
 
@@ -27,5 +30,5 @@ public sealed record AcceptedLoss(IReadOnlyList<string> Nodes, IReadOnlyList<Una
     internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
 
     internal override string ToText() =>
-        Nodes.Count == 0 ? "No proxy uses a route that Consul has lost." : $"The lost routes are given up at {string.Join(", ", Nodes)}.";
+        Nodes.Count == 0 ? LostRoutesAnswer.NoneLost(Unanswered) : $"The lost routes are given up at {string.Join(", ", Nodes)}.";
 }
