@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace MailProxy.Protocols.Smtp;
 
@@ -131,6 +132,8 @@ public abstract class ContentReader
 
     // Counts the octets at the start that can be copied unchanged. The count stops before a bare CR, a bare LF, or a line that begins with a dot. Checks whole
     // SIMD vectors, which is faster than searching for each line's end.
+    // Code with Vector<T> is not compiled ahead of time, so a busy new process would run it without optimization for many seconds.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static int CountPlain(ReadOnlySpan<byte> octets)
     {
         var count = 0;
