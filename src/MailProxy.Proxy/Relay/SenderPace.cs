@@ -71,11 +71,12 @@ internal sealed class SenderPace(ConnectionContext client, RelayServices service
         }
     }
 
-    // The timer is left running, because it does nothing outside a wait.
     private Task? EndWait()
     {
         lock (_gate)
         {
+            // A timer that is left running would wake two threads while the store works, for many a message.
+            _timer?.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
             _waited += services.Time.GetElapsedTime(_waitingSince!.Value);
             var pausing = _pausing;
             (_waitingSince, _pausing) = (null, null);
