@@ -31,3 +31,5 @@ public sealed class EpollHandshakeQueueTests() : HandshakeQueueSuite(mayRing: fa
 public sealed class EpollRecordFloodTests() : RecordFloodSuite(LinuxTransports.CreateEpoll);
 
 public sealed class EpollLastOctetsTests() : LastOctetsSuite(LinuxTransports.CreateEpoll);
+
+public sealed class EpollLateResetTests() : LateResetSuite(mayRing: false);

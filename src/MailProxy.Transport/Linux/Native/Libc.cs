@@ -25,6 +25,8 @@ internal static unsafe partial class Libc
 
     public const int IpTcp = 6;
     public const int TcpNoDelay = 1;
+    public const int TcpInfo = 11;
+    public const byte TcpStateClose = 7;
     public const int TcpKeepIdle = 4;
     public const int TcpKeepInterval = 5;
     public const int TcpKeepCount = 6;

@@ -198,7 +198,8 @@ internal sealed class LinuxConnection : ConnectionContext, IHomeThreadFeature, I
         return true;
     }
 
-    bool IHalfCloseFeature.MayListen => !IsAborted && !Socket.SawBreak;
+    // With io_uring, no request is left after the peer's end that would report a later reset. So the kernel is asked.
+    bool IHalfCloseFeature.MayListen => !IsAborted && !Socket.SawBreak && !SocketOptions.IsOver(Socket.Descriptor);
 
     object IHomeThreadFeature.Home => Reactor;
 

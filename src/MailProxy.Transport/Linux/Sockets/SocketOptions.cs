@@ -19,6 +19,14 @@ internal static unsafe class SocketOptions
         return Libc.GetOption(descriptor, Libc.SolSocket, Libc.SocketErrorOption, &error, &length) == 0 ? error : Marshal.GetLastPInvokeError();
     }
 
+    /// <summary>Returns true if the kernel has ended the TCP connection, as after a reset. Returns false if the system cannot tell it.</summary>
+    public static bool IsOver(int descriptor)
+    {
+        // The state is the first octet of struct tcp_info, and the kernel copies no more than is asked for.
+        var (info, length) = (0, sizeof(int));
+        return Libc.GetOption(descriptor, Libc.IpTcp, Libc.TcpInfo, &info, &length) == 0 && *(byte*)&info == Libc.TcpStateClose;
+    }
+
     /// <summary>Returns the local address, or null if the system cannot tell it.</summary>
     public static IPEndPoint? LocalEndPoint(int descriptor)
     {
