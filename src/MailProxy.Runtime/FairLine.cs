@@ -15,7 +15,14 @@ internal sealed class FairLine(int mostWaiting)
     private readonly Dictionary<IPAddress, AddressShare> _addresses = [];
     private readonly LinkedList<AddressShare> _round = [];
 
+    // The most turns that one user, and one address, have held since the line was last unused.
+    private int _mostOfUser;
+    private int _mostOfAddress;
+
     public int Count { get; private set; }
+
+    /// <summary>No waiter's <see cref="TurnWaiter.Held"/> is greater. Unlike <see cref="Peek"/>, this costs nothing.</summary>
+    public int HeldAtMost => _mostOfUser + _mostOfAddress;
 
     public IEnumerable<TurnWaiter> All =>
         _round.SelectMany(address => address.Candidates).SelectMany(candidate => candidate.User.Waiters);
@@ -64,12 +71,19 @@ internal sealed class FairLine(int mostWaiting)
     {
         TurnWaiter? next = null;
         mostHeld = 0;
-        foreach (var candidate in _round.Take(Compared).SelectMany(address => address.Candidates.Take(Compared)))
+        var leastHeld = int.MaxValue;
+        var address = _round.First;
+        for (var addresses = 0; address is not null && addresses < Compared; addresses++, address = address.Next)
         {
-            mostHeld = Math.Max(mostHeld, candidate.Held);
-            if (next is null || candidate.Held < next.Held)
+            var candidate = address.Value.Candidates.First;
+            for (var candidates = 0; candidate is not null && candidates < Compared; candidates++, candidate = candidate.Next)
             {
-                next = candidate;
+                var held = candidate.Value.Held;
+                mostHeld = Math.Max(mostHeld, held);
+                if (held < leastHeld)
+                {
+                    (next, leastHeld) = (candidate.Value, held);
+                }
             }
         }
 
@@ -79,8 +93,8 @@ internal sealed class FairLine(int mostWaiting)
     /// <summary>Removes a waiter that gets its turn. The turn counts for it until <see cref="Release"/>.</summary>
     public void Serve(TurnWaiter waiter)
     {
-        waiter.User.Held++;
-        waiter.Address.Held++;
+        _mostOfUser = Math.Max(_mostOfUser, ++waiter.User.Held);
+        _mostOfAddress = Math.Max(_mostOfAddress, ++waiter.Address.Held);
         _round.Remove(waiter.Address.InRound);
         _round.AddLast(waiter.Address.InRound);
         Remove(waiter);
@@ -145,6 +159,11 @@ internal sealed class FairLine(int mostWaiting)
         if (waiter.Address is { Held: 0, Waiting: 0 })
         {
             _addresses.Remove(waiter.Address.Network);
+        }
+
+        if (_addresses.Count == 0)
+        {
+            (_mostOfUser, _mostOfAddress) = (0, 0);
         }
     }
 }

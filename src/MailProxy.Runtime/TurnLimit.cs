@@ -12,13 +12,14 @@ internal sealed class TurnLimit(int least)
     // What an answer of the usual length adds to the limit.
     private const double Step = 0.5;
 
-    // The load may make answers this much slower. That is well below the 1.5 s in which a server must answer a probe.
-    private const double LeastSlack = 0.5;
+    // The load may make answers this much slower. If the proxy itself is the narrow place, open sessions wait as long.
+    private const double LeastSlack = 0.3;
 
     private AnswerTimes _light;
     private AnswerTimes _recent;
     private AnswerTimes _measure;
     private double _limit = least;
+    private int _coldAnswers;
 
     public int Value => (int)_limit;
 
@@ -26,6 +27,13 @@ internal sealed class TurnLimit(int least)
 
     public void Learn(double seconds, bool wasLoadLight)
     {
+        // The first round meets code that is not compiled yet, and cold caches. So it is no measure.
+        if (_coldAnswers < least)
+        {
+            _coldAnswers++;
+            return;
+        }
+
         _recent.Add(seconds);
         if (wasLoadLight)
         {
@@ -44,7 +52,13 @@ internal sealed class TurnLimit(int least)
     }
 
     /// <summary>Each answer counts by its distance from the tolerated time, so that quick and slow ones even out.</summary>
-    public void Adjust(double seconds) => Change(Step * (_measure.Tolerated - seconds) / _measure.Slack);
+    public void Adjust(double seconds)
+    {
+        if (!_measure.IsEmpty)
+        {
+            Change(Step * (_measure.Tolerated - seconds) / _measure.Slack);
+        }
+    }
 
     /// <summary>Call this for a failed request during which the server has answered nobody.</summary>
     public void Missed(double seconds)

@@ -172,7 +172,10 @@ public sealed class TurnQueue(int least, int mostWaiting, TimeProvider time)
     private void Admit(long now)
     {
         Advance(now);
-        while (_underWay < _limit.Value + _spare && _waiting.Peek(out var mostHeld) is { } next)
+
+        // This runs for each request of a storm, in which mostly nobody holds enough turns to crowd others out.
+        var spare = _waiting.HeldAtMost >= 2 * _spare ? _spare : 0;
+        while (_underWay < _limit.Value + spare && _waiting.Peek(out var mostHeld) is { } next)
         {
             var isCrowdedOut = mostHeld - next.Held >= 2 * _spare;
             if (_underWay >= _limit.Value && !isCrowdedOut)

@@ -50,13 +50,15 @@ public sealed class TurnQueueLoadTests
         Assert.InRange(storm.Max(request => request.Took), 0, slowest);
     }
 
-    [Fact]
-    public async Task The_first_answers_of_a_cold_server_do_not_stay_the_measure()
+    [Theory]
+    [InlineData(500)]
+    [InlineData(1_900)]
+    public async Task The_first_answers_of_a_cold_server_are_no_measure(int warmsUpUntil)
     {
-        _freeAt = 1_900;
+        _freeAt = warmsUpUntil;
         var storm = Requests(3_000, 0, 0, Anybody, () => OneAtATime(10));
         await RunAsync(storm);
-        Assert.InRange(storm.TakeLast(1_000).Max(request => request.Took), 0, 1_500);
+        Assert.InRange(storm.Skip(64).Max(request => request.Took), 0, 1_000);
     }
 
     [Theory]
