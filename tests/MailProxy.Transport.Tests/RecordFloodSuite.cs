@@ -12,6 +12,9 @@ namespace MailProxy.Transport.Tests;
 /// <summary>TLS records without data. The peer uses OpenSSL, because SslStream cannot send them.</summary>
 public abstract class RecordFloodSuite(Func<TimeProvider, IMailTransport> create) : TransportSuite(create)
 {
+    // A server's ticket keys live as long as its settings. If those were collected, the peer would send no more tickets.
+    private TlsServerSettings ServerSettings => field ??= Authority.ServerSettings();
+
     [Theory]
     [InlineData(false, false)]
     [InlineData(true, false)]
@@ -22,6 +25,7 @@ public abstract class RecordFloodSuite(Func<TimeProvider, IMailTransport> create
         var (own, peer) = await ConnectAsync(others, isPeerStore);
         var reading = own.ReadLineAsync();
         await SendEmptyAsync(peer, 3_000, areTickets);
+        GC.KeepAlive(ServerSettings);
 
         await Assert.ThrowsAsync<ConnectionResetException>(() => reading);
         Assert.Equal(RecordBudget.Exceeded, TlsOf(own).Problem);
@@ -92,7 +96,7 @@ public abstract class RecordFloodSuite(Func<TimeProvider, IMailTransport> create
         await using var listener = await others.BindAsync(NewEndPoint);
         var own = new DialogueClient(await Transport.ConnectAsync(listener.EndPoint));
         var peer = new DialogueClient((await listener.AcceptAsync())!);
-        await EncryptAsync(isPeerStore ? own : peer, Authority.ClientSettings(), isPeerStore ? peer : own, Authority.ServerSettings());
+        await EncryptAsync(isPeerStore ? own : peer, Authority.ClientSettings(), isPeerStore ? peer : own, ServerSettings);
         return (own, peer);
     }
 }

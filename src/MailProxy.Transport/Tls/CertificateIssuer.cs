@@ -36,26 +36,22 @@ public sealed class CertificateIssuer(X509Certificate2 root)
             names.AddIpAddress(address);
         }
 
-        return Issue(commonName, CertificateFitness.ServerAuthentication, names.Build(), notBefore, notAfter);
+        return Issue(commonName, [CertificateUse.Server], names.Build(), notBefore, notAfter);
     }
 
     public X509Certificate2 IssueClient(string commonName, DateTimeOffset notBefore, DateTimeOffset notAfter, X509Extension? names = null) =>
-        Issue(commonName, CertificateFitness.ClientAuthentication, names, notBefore, notAfter);
+        Issue(commonName, [CertificateUse.Client], names, notBefore, notAfter);
 
-    private static X500DistinguishedName Subject(string commonName)
-    {
-        var builder = new X500DistinguishedNameBuilder();
-        builder.AddCommonName(commonName);
-        return builder.Build();
-    }
-
-    private X509Certificate2 Issue(string commonName, string usage, X509Extension? names, DateTimeOffset notBefore, DateTimeOffset notAfter)
+    /// <param name="uses">Server, client or both.</param>
+    /// <param name="names">The subject alternative names.</param>
+    public X509Certificate2 Issue(
+        string commonName, IEnumerable<CertificateUse> uses, X509Extension? names, DateTimeOffset notBefore, DateTimeOffset notAfter)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest(Subject(commonName), key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(usage)], critical: false));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([.. uses.Select(UsageOf)], critical: false));
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(root, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         if (names is not null)
@@ -69,4 +65,18 @@ public sealed class CertificateIssuer(X509Certificate2 root)
         using var withKey = certificate.CopyWithPrivateKey(key);
         return SslStreamChain.Usable(withKey);
     }
+
+    private static X500DistinguishedName Subject(string commonName)
+    {
+        var builder = new X500DistinguishedNameBuilder();
+        builder.AddCommonName(commonName);
+        return builder.Build();
+    }
+
+    private static Oid UsageOf(CertificateUse use) => use switch
+    {
+        CertificateUse.Server => new(CertificateFitness.ServerAuthentication),
+        CertificateUse.Client => new(CertificateFitness.ClientAuthentication),
+        _ => throw new ArgumentOutOfRangeException(nameof(use), use, "This CA signs no other CA."),
+    };
 }
