@@ -37,6 +37,12 @@ public sealed record AuthenticationResult(AuthenticationOutcome Outcome, Directo
     /// <summary>True if the directory may have accepted the login without looking at the password, which it leaves to the store.</summary>
     public bool IsUnchecked { get; init; }
 
+    /// <summary>True if the account counts as disabled only because an operator has locked it.</summary>
+    public bool IsLocked { get; init; }
+
+    /// <summary>Not null if a store was to check the password, and has not.</summary>
+    public Providers.Stores.IStoreFault? StoreFault { get; init; }
+
     /// <summary>Takes the store's verdict on an unchecked password. Null if wrong passwords are not counted for this login.</summary>
     public IPendingVerdict? Pending { get; init; }
 

@@ -8,7 +8,7 @@ namespace MailProxy.Directory;
 public sealed class DirectoryOptions : ProviderOptions
 {
     /// <summary>Where users are looked up. The value chain asks several providers in turn. The value static is only for tests and benchmarks.</summary>
-    [AllowedValues("file", "ldap", "postgresql", "mysql", "sqlite", "http", "oauth", "static", "chain")]
+    [AllowedValues("file", "ldap", "postgresql", "mysql", "sqlite", "http", "oauth", "store", "static", "chain")]
     public override string Provider { get; set; } = "file";
 
     /// <summary>For chain: the providers, in the order in which they are asked. The first that knows the user decides.</summary>
@@ -27,6 +27,12 @@ public sealed class DirectoryOptions : ProviderOptions
 
     /// <summary>True if one of the providers speaks nginx's auth_http protocol. Such a provider can return the address of a user's server.</summary>
     public bool NamesServers => IsChain ? Chain.Exists(link => link.IsHttp) : IsHttp;
+
+    /// <summary>True if the stores check the passwords of some users.</summary>
+    public bool AsksStores() => Providers.Any(provider => provider.IsStore);
+
+    /// <summary>True if the stores check passwords, and no domain of those users is known.</summary>
+    public bool LacksStoreDomains() => Providers.Any(provider => provider is { IsStore: true, Store.Domains.Count: 0 });
 
     public bool MayLeavePasswordsUnchecked() =>
         IsChain ? Chain.Exists(link => link.IsHttp && !link.HttpAuth.ChecksPasswords) : IsHttp && !HttpAuth.ChecksPasswords;
@@ -47,7 +53,7 @@ public sealed class DirectoryOptions : ProviderOptions
                 ? [$"{path}:{nameof(Chain)}: is empty; name the providers to ask, in order."]
                 : Chain.SelectMany(
                     (link, index) => link.Validate($"{path}:{nameof(Chain)}:{index}").Concat(ValidateUsers(link, $"{path}:{nameof(Chain)}:{index}")));
-        return errors.Concat(Cache.Validate($"{path}:{nameof(Cache)}")).Concat(Guard.Validate($"{path}:{nameof(Guard)}"))
+        return errors.Concat(ValidateOrder(path)).Concat(Cache.Validate($"{path}:{nameof(Cache)}")).Concat(Guard.Validate($"{path}:{nameof(Guard)}"))
             .Concat(Challenge.Validate($"{path}:{nameof(Challenge)}"));
     }
 
@@ -70,6 +76,7 @@ public sealed class DirectoryOptions : ProviderOptions
     public IEnumerable<string> FindHomeless() => Providers.Select(provider => provider.Provider.ToUpperInvariant() switch
     {
         "FILE" when provider.File.Homeless is { } user => $"{provider.File.Path} has users without a home, such as {user}",
+        "STORE" => "the provider store gives no user a home",
         "LDAP" when provider.Ldap.Home.Length == 0 => "Ldap:Home names no attribute, so no user has a home",
         "MYSQL" when provider.Sql.Schema != SqlSchema.Own && provider.Sql.UserQuery.Length == 0 =>
             $"the queries for {provider.Sql.Schema} give no user a home",
@@ -82,6 +89,8 @@ public sealed class DirectoryOptions : ProviderOptions
     /// <summary>True if users are read from a file on this machine. Such a copy may miss changes while the proxy is stopped.</summary>
     public bool HasLocalCopy() => Providers.Any(provider => provider.Provider.ToUpperInvariant() is "FILE" or "SQLITE");
 
+    public IEnumerable<string> FindUsersFiles() => UsersFiles.Select(file => file.Path);
+
     private IEnumerable<FileDirectoryOptions> UsersFiles => Providers
         .Where(provider => provider.Provider.Equals("file", StringComparison.OrdinalIgnoreCase)).Select(provider => provider.File);
 
@@ -90,8 +99,28 @@ public sealed class DirectoryOptions : ProviderOptions
     /// </summary>
     internal void PassOn() => Chain.ForEach(link => link.ChainDelimiter = RecipientDelimiter);
 
+    // A store does not say whether a name is unknown or the password is wrong, so the chain ends with it.
+    private IEnumerable<string> ValidateOrder(string path)
+    {
+        foreach (var (index, link) in Chain.Index().Where(entry => IsChain && entry.Item.IsStore))
+        {
+            bool HasSameUsers(ChainLinkOptions other) => link.Domains.Count + other.Domains.Count == 0
+                || link.Domains.Intersect(other.Domains, StringComparer.OrdinalIgnoreCase).Any();
+            if (Chain.Skip(index + 1).FirstOrDefault(other => !other.IsOAuth && HasSameUsers(other)) is { } hidden)
+            {
+                yield return $"{path}:{nameof(Chain)}:{index}: the provider store answers for every name, so "
+                    + $"'{hidden.EffectiveName}' would never be asked. Put store after it.";
+            }
+        }
+    }
+
     private IEnumerable<string> ValidateUsers(ChainLinkOptions link, string path)
     {
+        if (link.IsOAuth && Chain.Exists(other => other.IsStore && other.EffectiveName == link.OAuth.Users))
+        {
+            yield return $"{path}:OAuth:Users: the provider store knows a user only by the password. Leave this setting out.";
+        }
+
         if (link.IsOAuth && link.OAuth.Users.Length > 0 && Chain.Count(other => !other.IsOAuth && other.EffectiveName == link.OAuth.Users) != 1)
         {
             yield return $"{path}:OAuth:Users: '{link.OAuth.Users}' must be the name of exactly one provider of this chain, and not of an oauth provider.";

@@ -8,7 +8,14 @@ namespace MailProxy.Directory;
 /// </param>
 /// <param name="Login">The credentials that the proxy sends to the store, or null if the proxy sends the client's own.</param>
 public sealed record DirectoryUser(
-    string Name, string? Home, IReadOnlyDictionary<string, string> Attributes, StoreAddress? Address = null, StoreCredentials? Login = null);
+    string Name, string? Home, IReadOnlyDictionary<string, string> Attributes, StoreAddress? Address = null, StoreCredentials? Login = null)
+{
+    /// <summary>True if the user's store checks the password, and alone knows whether the user exists.</summary>
+    public bool IsOfStore { get; init; }
+
+    /// <summary>The address that the store gets in RCPT, if it is not <see cref="Name"/>.</summary>
+    public string? Mailbox { get; init; }
+}
 
 /// <param name="Host">An IP address without brackets, a host name, or a store's id.</param>
 public sealed record StoreAddress(string Host, int Port)

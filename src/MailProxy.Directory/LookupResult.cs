@@ -5,6 +5,12 @@ public sealed record LookupResult(LookupOutcome Outcome, IReadOnlyList<Directory
 {
     /// <summary>For an alias or group: the members who have an address in a foreign domain. Their mail goes through the outbound relay.</summary>
     public IReadOnlyList<string> Elsewhere { get; init; } = [];
+
+    /// <summary>True if an alias or group names members who do not exist, and so get nothing.</summary>
+    public bool LacksMembers { get; init; }
+
+    /// <summary>In a chain: the position of the provider that has found the address.</summary>
+    public int Link { get; init; }
 }
 
 public enum LookupOutcome

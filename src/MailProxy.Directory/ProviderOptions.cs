@@ -3,13 +3,14 @@ using MailProxy.Directory.Providers.Ldap;
 using MailProxy.Directory.Providers.OAuth;
 using MailProxy.Directory.Providers.Sql;
 using MailProxy.Directory.Providers.Static;
+using MailProxy.Directory.Providers.Stores;
 
 namespace MailProxy.Directory;
 
 public class ProviderOptions
 {
     /// <summary>Where users are looked up. The value static is only for tests and benchmarks.</summary>
-    [AllowedValues("file", "ldap", "postgresql", "mysql", "sqlite", "http", "oauth", "static")]
+    [AllowedValues("file", "ldap", "postgresql", "mysql", "sqlite", "http", "oauth", "store", "static")]
     public virtual string Provider { get; set; } = "file";
 
     /// <summary>
@@ -33,6 +34,9 @@ public class ProviderOptions
     /// <summary>For the oauth provider: users log in with access tokens of one issuer.</summary>
     public OAuthOptions OAuth { get; set; } = new();
 
+    /// <summary>For the store provider: each user's store checks the password, so the proxy needs no list of users.</summary>
+    public StoreDirectoryOptions Store { get; set; } = new();
+
     /// <summary>For the static provider: every user exists, and all have the same password. For tests and benchmarks only.</summary>
     public StaticDirectoryOptions Static { get; set; } = new();
 
@@ -43,7 +47,7 @@ public class ProviderOptions
     {
         "LDAP" => Ldap.Mode == LdapMode.Hash,
         "POSTGRESQL" or "MYSQL" or "SQLITE" => !Sql.UserQuery.Contains("@password", StringComparison.OrdinalIgnoreCase),
-        "HTTP" or "OAUTH" => false,
+        "HTTP" or "OAUTH" or "STORE" => false,
         _ => true,
     };
 
@@ -56,6 +60,8 @@ public class ProviderOptions
 
     /// <summary>True if the provider is a service that speaks nginx's auth_http protocol. An auth_http service can check CRAM-MD5 and APOP itself.</summary>
     public bool IsHttp => Provider.Equals("http", StringComparison.OrdinalIgnoreCase);
+
+    public bool IsStore => Provider.Equals("store", StringComparison.OrdinalIgnoreCase);
 
     public bool IsOAuth => Provider.Equals("oauth", StringComparison.OrdinalIgnoreCase);
 
@@ -73,6 +79,7 @@ public class ProviderOptions
             "HTTP" => HttpAuth.Validate($"{path}:{nameof(HttpAuth)}"),
             "LDAP" => Ldap.Validate($"{path}:{nameof(Ldap)}"),
             "OAUTH" => OAuth.Validate($"{path}:{nameof(OAuth)}"),
+            "STORE" => Store.Validate($"{path}:{nameof(Store)}"),
             "STATIC" => Static.Validate($"{path}:{nameof(Static)}"),
             _ => [$"{path}:{nameof(Provider)}: '{Provider}' is not a provider; there are: {Known}"],
         };

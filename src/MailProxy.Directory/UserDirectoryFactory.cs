@@ -5,6 +5,7 @@ using MailProxy.Directory.Providers.Ldap;
 using MailProxy.Directory.Providers.OAuth;
 using MailProxy.Directory.Providers.Sql;
 using MailProxy.Directory.Providers.Static;
+using MailProxy.Directory.Providers.Stores;
 using MailProxy.Directory.Redis;
 
 namespace MailProxy.Directory;
@@ -16,12 +17,14 @@ public static class UserDirectoryFactory
     /// <param name="masterSeparator">
     /// The character between the two user names in a <see cref="MasterName"/>, or an empty text if there are no master users.
     /// </param>
+    /// <param name="stores">For the provider store. Null if no login will be tried.</param>
     public static IDirectoryProvider Create(
-        DirectoryOptions options, ILoggerFactory loggers, TimeProvider time, RedisCounts? shared = null, string masterSeparator = "")
+        DirectoryOptions options, ILoggerFactory loggers, TimeProvider time, RedisCounts? shared = null, string masterSeparator = "",
+        IDirectoryWatch? watch = null, StoreCheck? stores = null)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.PassOn();
-        var directory = Unguarded(options, loggers, time);
+        var directory = Unguarded(options, loggers, time, watch, stores);
 
         // Wrong passwords are not counted with the static provider, because that provider is only for tests and benchmarks.
         return new ChallengingDirectory(directory is StaticUserDirectory ? directory : Guarded(), options.Challenge);
@@ -30,23 +33,40 @@ public static class UserDirectoryFactory
         {
             var restricted = new RestrictingDirectory(directory);
             var guarded = new ThrottledDirectory(
-                restricted, options.Guard, loggers.CreateLogger<ThrottledDirectory>(), time, Random.Shared, shared?.GuardFor(options.Guard));
+                restricted, options.Guard, loggers.CreateLogger<ThrottledDirectory>(), time, Random.Shared, shared?.GuardFor(options.Guard))
+            {
+                CountsAbandoned = options.AsksStores(),
+            };
             return masterSeparator.Length == 0 ? guarded : new MasterNameDirectory(guarded, restricted, masterSeparator);
         }
     }
 
-    private static IDirectoryProvider Unguarded(DirectoryOptions options, ILoggerFactory loggers, TimeProvider time) =>
-        options.IsChain
-            ? new ProviderChain([.. options.Chain.Select(link => new ChainLink(link, Cached(link, options.Cache, loggers, time)))])
-            : Cached(options, options.Cache, loggers, time);
+    private static IDirectoryProvider Unguarded(
+        DirectoryOptions options, ILoggerFactory loggers, TimeProvider time, IDirectoryWatch? watch, StoreCheck? stores)
+    {
+        return options.IsChain ? new ProviderChain([.. options.Chain.Select(link => new ChainLink(link, Cached(link)))]) : Cached(options);
 
-    // The static provider has no cache, because it answers faster than a cache would.
-    private static IDirectoryProvider Cached(ProviderOptions options, DirectoryCacheOptions cache, ILoggerFactory loggers, TimeProvider time) =>
-        CreateProvider(options, loggers, time) is var provider && provider is StaticUserDirectory ? provider
-        : cache.IsOff ? new QueuedDirectory(provider, time)
-        : new CachingDirectory(options.Provider.ToLowerInvariant(), new QueuedDirectory(provider, time), cache, time);
+        IDirectoryProvider Cached(ProviderOptions one)
+        {
+            var provider = CreateProvider(one, loggers, time, stores);
 
-    internal static IDirectoryProvider CreateProvider(ProviderOptions options, ILoggerFactory loggers, TimeProvider time) =>
+            // The static provider answers faster than a cache would.
+            if (provider is StaticUserDirectory)
+            {
+                return provider;
+            }
+
+            // Each store has its own queue and its own figures. In a common queue, one slow store would hold up the others.
+            if (provider is not StoreUserDirectory)
+            {
+                provider = new QueuedDirectory(provider, time, watch);
+            }
+
+            return options.Cache.IsOff ? provider : new CachingDirectory(one.Provider.ToLowerInvariant(), provider, options.Cache, time);
+        }
+    }
+
+    internal static IDirectoryProvider CreateProvider(ProviderOptions options, ILoggerFactory loggers, TimeProvider time, StoreCheck? stores = null) =>
         options.Provider.ToUpperInvariant() switch
         {
             "FILE" => new FileUserDirectory(options.File, loggers.CreateLogger<FileUserDirectory>(), time, options.Delimiters),
@@ -56,6 +76,7 @@ public static class UserDirectoryFactory
             "HTTP" => new HttpUserDirectory(options.HttpAuth, loggers.CreateLogger<HttpUserDirectory>(), time, options.Delimiters),
             "LDAP" => new LdapUserDirectory(options.Ldap, loggers.CreateLogger<LdapUserDirectory>(), time, options.Delimiters),
             "OAUTH" => new OAuthUserDirectory(options.OAuth, loggers.CreateLogger<OAuthUserDirectory>(), time, options.Delimiters),
+            "STORE" => new StoreUserDirectory(options.Store, stores, options.Delimiters),
             "STATIC" => new StaticUserDirectory(options.Static),
             _ => throw new ArgumentException($"'{options.Provider}' is not a directory provider", nameof(options)),
         };

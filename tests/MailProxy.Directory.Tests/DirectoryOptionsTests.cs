@@ -14,7 +14,7 @@ public sealed class DirectoryOptionsTests : IDisposable
     [Fact]
     public void An_unknown_provider_is_an_error_that_lists_the_known_ones() =>
         Assert.Equal(
-            "Directory:Provider: 'ldapp' is not a provider; there are: file, ldap, postgresql, mysql, sqlite, http, oauth, static, chain",
+            "Directory:Provider: 'ldapp' is not a provider; there are: file, ldap, postgresql, mysql, sqlite, http, oauth, store, static, chain",
             Assert.Single(new DirectoryOptions { Provider = "ldapp" }.Validate("Directory")));
 
     [Fact]

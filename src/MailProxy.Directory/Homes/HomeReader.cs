@@ -54,7 +54,7 @@ public sealed class HomeReader : IAsyncDisposable
                 return ([], $"{source} gives no answer: {(address.Outcome == LookupOutcome.TemporarilyUnavailable ? address.Detail : login.Detail)}");
             }
 
-            if (login.IsUntold && provider == _directory)
+            if (login is { IsUntold: true, User: not { IsOfStore: true } } && provider == _directory)
             {
                 return ([], "the auth_http service tells a home only with a password (HttpAuth:LookUp)");
             }

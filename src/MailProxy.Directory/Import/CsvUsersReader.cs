@@ -47,7 +47,7 @@ public static class CsvUsersReader
         {
             string Written(int column) => column >= 0 && column < fields.Length ? fields[column] : "";
             string Field(int column) => NoValue.Strip(Written(column));
-            if (users.Begin(line, Field(name)) is not { } user)
+            if (users.Begin(line, CsvText.Unguarded(Field(name))) is not { } user)
             {
                 continue;
             }

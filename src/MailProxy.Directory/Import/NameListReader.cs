@@ -24,7 +24,7 @@ public static class NameListReader
             .ConvertAll(row => new Row(row.Line, Array.ConvertAll(row.Fields, Clean)));
         var heading = FindHeading(rows);
         var names = heading < 0 ? rows.SelectMany(NamesOf) : NamesBelow(rows[heading], rows[(heading + 1)..]);
-        return [.. names.DistinctBy(name => name.Name, StringComparer.Ordinal)];
+        return [.. names.Select(name => name with { Name = CsvText.Unguarded(name.Name) }).DistinctBy(name => name.Name, StringComparer.Ordinal)];
     }
 
     private static string Clean(string field)

@@ -1,7 +1,7 @@
 namespace MailProxy.Directory.Pipeline;
 
 /// <summary>Lets a storm of logins and recipients wait in front of a provider. Inside it, the wait would count towards the provider's time limits.</summary>
-internal sealed class QueuedDirectory(IDirectoryProvider provider, TimeProvider time) : DelegatingDirectory(provider)
+internal sealed class QueuedDirectory(IDirectoryProvider provider, TimeProvider time, IDirectoryWatch? watch = null) : DelegatingDirectory(provider)
 {
     // Each provider has fewer connections or threads by default, so none of them is idle.
     private const int Least = 64;
@@ -29,12 +29,14 @@ internal sealed class QueuedDirectory(IDirectoryProvider provider, TimeProvider 
         TRequest request, Func<IDirectoryProvider, TRequest, CancellationToken, ValueTask<TResult>> ask, Func<TResult, bool> isAnswer, Func<TResult> busy,
         CancellationToken cancellationToken)
     {
-        if (!_turns.TryTake(time.GetTimestamp(), out var turn))
+        var began = time.GetTimestamp();
+        if (!_turns.TryTake(began, out var turn))
         {
             // A provider that is down fails by its own rules, and the cache then has the last good answer.
             var given = await _turns.WaitAsync(AskerOf(request), Patience, IsDown, cancellationToken);
             if (given is null && !IsDown())
             {
+                watch?.Answered(NameOf(request), time.GetElapsedTime(began), Busy);
                 return busy();
             }
 
@@ -46,6 +48,7 @@ internal sealed class QueuedDirectory(IDirectoryProvider provider, TimeProvider 
         {
             var result = await ask(Inner, request, cancellationToken);
             isAnswered = isAnswer(result);
+            watch?.Answered(NameOf(request), time.GetElapsedTime(began), FaultOf(result));
             return result;
         }
         finally
@@ -53,6 +56,16 @@ internal sealed class QueuedDirectory(IDirectoryProvider provider, TimeProvider 
             turn.End(isAnswered);
         }
     }
+
+    private static string NameOf(object? request) => request as string ?? AskerOf(request).User ?? "";
+
+    private static string? FaultOf(object? result) => result switch
+    {
+        AuthenticationResult { Outcome: AuthenticationOutcome.TemporarilyUnavailable } login => login.Detail,
+        ChallengeResult { Outcome: ChallengeOutcome.TemporarilyUnavailable } challenge => challenge.Detail,
+        LookupResult { Outcome: LookupOutcome.TemporarilyUnavailable } lookup => lookup.Detail,
+        _ => null,
+    };
 
     private static Asker AskerOf(object? request) => request switch
     {

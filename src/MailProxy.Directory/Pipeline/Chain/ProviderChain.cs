@@ -196,7 +196,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
             var answer = await (isFresh ? link.Provider.LookUpAfreshAsync(address, cancellationToken) : link.Provider.LookUpAsync(address, cancellationToken));
             if (answer.Outcome is LookupOutcome.Found or LookupOutcome.TemporarilyUnavailable)
             {
-                return answer with { Detail = $"{link.Name}: {answer.Detail}" };
+                return answer with { Detail = $"{link.Name}: {answer.Detail}", Link = links.TakeWhile(other => other != link).Count() };
             }
 
             // If one provider answers "no such user" and another "not our domain", the result is "no such user", because it is more specific.
@@ -215,6 +215,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
         var users = group.Users.ToDictionary(user => user.Name, StringComparer.Ordinal);
         var elsewhere = new List<string>();
         var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase) { address };
+        var lacksMembers = group.LacksMembers;
         var waiting = new Queue<string>(group.Elsewhere.Where(seen.Add));
         while (waiting.TryDequeue(out var member))
         {
@@ -232,6 +233,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
                     elsewhere.Add(member);
                     break;
                 default:
+                    lacksMembers |= found.LacksMembers || found.Outcome == LookupOutcome.NoSuchUser;
                     foreach (var user in found.Users)
                     {
                         users.TryAdd(user.Name, user);
@@ -248,7 +250,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
 
         return users.Count + elsewhere.Count == 0
             ? new LookupResult(LookupOutcome.NoSuchUser, [], $"{group.Detail}; an alias without members")
-            : group with { Users = [.. users.Values], Elsewhere = elsewhere };
+            : group with { Users = [.. users.Values], Elsewhere = elsewhere, LacksMembers = lacksMembers };
     }
 
     private IEnumerable<ChainLink> Taking(CredentialKinds kind) => links.Where(link => (link.Provider.Takes & kind) != 0);

@@ -255,7 +255,8 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
 
         entry = entry with { Visitor = visitor, IsQueued = turn > 0 };
         var user = UserOf(attempt);
-        if (user.Enter(now, attempt, visitor.IsNew(hash) && address?.IsBad(now, _limits) != true, _limits, _chance, out isBusy) is not { } later)
+        var isNew = visitor.IsNew(hash, attempt.IsProof) && address?.IsBad(now, _limits) != true;
+        if (user.Enter(now, attempt, isNew, _limits, _chance, out isBusy) is not { } later)
         {
             Leave(attempt, entry);
             if (isBusy)

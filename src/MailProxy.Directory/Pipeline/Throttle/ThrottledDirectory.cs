@@ -9,6 +9,12 @@ internal sealed class ThrottledDirectory(
     private readonly PeerNetworks _exempt = new(options.Exempt);
     private readonly RefusalDelay _refusalDelay = new(time);
 
+    /// <summary>
+    /// True if a client that leaves before the answer has guessed wrong, unless it has logged in from its address before.
+    /// Stores delay only their refusals, so a guesser need not wait for one.
+    /// </summary>
+    public bool CountsAbandoned { get; init; }
+
     public override DecidingFacts DecidesBy => Inner.DecidesBy | DecidingFacts.ClientAddress;
 
     public override ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)
@@ -77,6 +83,12 @@ internal sealed class ThrottledDirectory(
                     (hasVerdict, isRefused) = (true, true);
                     break;
             }
+        }
+        catch (OperationCanceledException) when (CountsAbandoned && !_guard.IsKnown(attempt))
+        {
+            _guard.Failed(attempt);
+            hasVerdict = true;
+            throw;
         }
         finally
         {

@@ -36,13 +36,15 @@ internal sealed class Visitor
 
     /// <summary>
     /// Returns true if this address has sent no wrong password for this user yet. If an earlier attempt was refused without a check of its password, the
-    /// current attempt must also repeat that password. Real users repeat their password, but attackers try another one.
+    /// current attempt must also repeat that password. Real users repeat their password, but attackers try another one. They do so without waiting for the
+    /// answer, which a store delays by seconds.
     /// </summary>
-    public bool IsNew(ulong hash)
+    /// <param name="isProof">True if each attempt looks different, even with the same password.</param>
+    public bool IsNew(ulong hash, bool isProof)
     {
         lock (_gate)
         {
-            return _guesses is null && (_turnedAway == 0 || _turnedAway == hash);
+            return _guesses is null && (_turnedAway == 0 || _turnedAway == hash) && (isProof || _trying.Different <= 1);
         }
     }
 

@@ -54,7 +54,7 @@ internal sealed class LdapAddresses(LdapDirectoryOptions options, LdapQueries qu
             : new LookupResult(
                 LookupOutcome.Found, users,
                 $"{(users is [var one] && one.Name == name.Text ? "user" : $"alias of {users.Count} user(s)")}{outside}{missing}")
-            { Elsewhere = elsewhere };
+            { Elsewhere = elsewhere, LacksMembers = everybody.Nobody.Count > 0 };
     }
 
     private void Warn(string group, IReadOnlyCollection<string> nobody)

@@ -51,7 +51,11 @@ internal sealed class SqlAddresses(
 
         var others = found.Elsewhere.Count == 0 ? "" : $" and {found.Elsewhere.Count} address(es) in other domains";
         var what = found.Count == 1 && found.Users.ContainsKey(name) ? "user" : $"alias of {found.Users.Count} user(s){others}";
-        return new LookupResult(LookupOutcome.Found, [.. found.Users.Values], what + how + missing) { Elsewhere = [.. found.Elsewhere] };
+        return new LookupResult(LookupOutcome.Found, [.. found.Users.Values], what + how + missing)
+        {
+            Elsewhere = [.. found.Elsewhere],
+            LacksMembers = found.Left.Count > 0,
+        };
     }
 
     /// <summary>

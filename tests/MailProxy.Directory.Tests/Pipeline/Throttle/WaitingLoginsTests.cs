@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using MailProxy.Directory.Pipeline.Throttle;
 using MailProxy.Directory.Scram;
 using MailProxy.Directory.Tests.Pipeline.Cache;
@@ -63,6 +64,20 @@ public sealed class WaitingLoginsTests : IAsyncDisposable
         Assert.InRange(_provider.Asked, 20, 30);
     }
 
+    [Fact]
+    public async Task Slow_refusals_let_no_more_guesses_pass_than_quick_ones()
+    {
+        await using var directory = new ThrottledDirectory(_provider, new(), _log, _time, new Random(1));
+        _provider.Answer = AuthenticationOutcome.WrongPassword;
+        _provider.Hold();
+        var all = Task.WhenAll(Enumerable.Range(0, 40).Select(number => AskAsync(directory, "alice", number % 10, null, $"guess {number}")));
+        _provider.LetGo();
+        await Eventually.TrueAsync(() => all.IsCompleted, between: () => _time.Advance(TimeSpan.FromSeconds(1)));
+
+        // The free ones, and the first turn of the slow queue.
+        Assert.Equal(21, _provider.Asked);
+    }
+
     [Theory]
     [Trait(Tier.Name, Tier.Servers)]
     [InlineData(100, false)]
@@ -88,9 +103,9 @@ public sealed class WaitingLoginsTests : IAsyncDisposable
 
     private static DigestProof ProofOf(int number) => new(isKeyed: true, $"<{number}@example.org>", new byte[16]);
 
-    private static async Task<AuthenticationOutcome> AskAsync(ThrottledDirectory directory, string user, int address, LoginProof? proof)
+    private static async Task<AuthenticationOutcome> AskAsync(ThrottledDirectory directory, string user, int address, LoginProof? proof, string password = "right")
     {
-        using var secret = new Secret("right"u8.ToArray());
+        using var secret = new Secret(Encoding.UTF8.GetBytes(password));
         var request = new AuthenticationRequest(user, "", secret, "PLAIN", "imap", IPEndPoint.Parse($"192.0.2.{address}:1"), true) { Proof = proof };
         return (await directory.AuthenticateAsync(request, default)).Outcome;
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using MailProxy.Directory.Providers.File;
 using Microsoft.Extensions.Logging;
@@ -129,35 +128,12 @@ public sealed class FileUserDirectoryTests : IAsyncLifetime
     [Fact]
     public async Task A_password_is_compared_for_unknown_users_too()
     {
-        // Checking a password against this hash takes about ten milliseconds. If unknown users skipped that check, their answer would take microseconds.
-        var stored = MailProxy.Directory.Passwords.Pbkdf2Writer.Write("secret"u8, 60_000);
-        var path = _folder.File("slow.json");
-        await System.IO.File.WriteAllTextAsync(
-            path, UserFiles.With($"{{\"name\": \"alice\", \"password\": \"{stored}\"}}"), TestContext.Current.CancellationToken);
-        await using var directory = new FileUserDirectory(new FileDirectoryOptions { Path = path }, _logger, new FakeTimeProvider());
-        await directory.StartAsync(CancellationToken.None);
+        // The query is cancelled after the name was looked up, so only a comparison can notice that.
+        using var stop = new CancellationTokenSource();
+        using var secret = new Secret("wrong"u8.ToArray());
+        var request = new AuthenticationRequest("ghost", "", secret, "PLAIN", "imap", null, true) { Trace = _ => stop.Cancel() };
 
-        var known = await ShortestAsync(directory, "alice@example.org", AuthenticationOutcome.WrongPassword);
-        var unknown = await ShortestAsync(directory, "ghost@example.org", AuthenticationOutcome.NoSuchUser);
-
-        // Compare the shortest of several measurements, because other work on the machine only makes them longer.
-        Assert.InRange(unknown / known, 0.25, 4.0);
-    }
-
-    private static async Task<TimeSpan> ShortestAsync(FileUserDirectory directory, string name, AuthenticationOutcome expected)
-    {
-        var shortest = TimeSpan.MaxValue;
-        foreach (var _ in Enumerable.Range(0, 8))
-        {
-            using var secret = new Secret("wrong"u8.ToArray());
-            var start = Stopwatch.GetTimestamp();
-            var result = await directory.AuthenticateAsync(Request(name, "", secret), CancellationToken.None);
-            var elapsed = Stopwatch.GetElapsedTime(start);
-            Assert.Equal(expected, result.Outcome);
-            shortest = elapsed < shortest ? elapsed : shortest;
-        }
-
-        return shortest;
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await _directory.AuthenticateAsync(request, stop.Token));
     }
 
     private async Task<AuthenticationResult> AuthenticateAsync(string name, string actAs, string password)

@@ -1,0 +1,96 @@
+namespace MailProxy.Directory.Providers.Stores;
+
+/// <summary>A directory without a list of users. A login is tried at the store to which its name is routed.</summary>
+/// <param name="check">Null in commands that try no login.</param>
+internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreCheck? check, string delimiters) : IDirectoryProvider
+{
+    private const string Untold = "only the user's store knows the account";
+
+    private readonly DomainSet _domains = new(options.Domains);
+
+    public string? Unreadiness => null;
+
+    public string? Notice => null;
+
+    // A store may let a user in from some networks only.
+    public DecidingFacts DecidesBy => DecidingFacts.ClientAddress;
+
+    public ValueTask StartAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
+
+    public async ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)
+    {
+        if (NameOf(request.AuthenticationId) is not { } name)
+        {
+            return new(AuthenticationOutcome.NoSuchUser, Detail: "the name is not valid, or its domain is not in Store:Domains");
+        }
+
+        if (request.AuthorizationId.Length > 0 && NameOf(request.AuthorizationId) != name)
+        {
+            return new(AuthenticationOutcome.NotAuthorized, Detail: "no user may act as another");
+        }
+
+        // A certificate or a ticket does not show that the account exists, so nothing may be relayed for its owner.
+        if (request.Proof is not null || request.Kind != CredentialKinds.Passwords)
+        {
+            return new(AuthenticationOutcome.NotAuthorized, Detail: $"a store can check only a password, and {request.Mechanism} sends none");
+        }
+
+        // An operator's question, or the cookie of a sign-in whose password a store has accepted.
+        if (request.IsVouched)
+        {
+            return new(AuthenticationOutcome.Authenticated, UserOf(name), Untold) { IsUntold = true };
+        }
+
+        // Some servers take an empty password for an anonymous login at their LDAP server (RFC 4513 5.1.2).
+        if (request.Secret.Octets.IsEmpty)
+        {
+            return new(AuthenticationOutcome.WrongPassword, Detail: "the password is empty");
+        }
+
+        if (check is null)
+        {
+            return new(AuthenticationOutcome.TemporarilyUnavailable, Detail: "this command cannot log in at stores");
+        }
+
+        return await check(UserOf(name), request, cancellationToken);
+    }
+
+    public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken)
+    {
+        var whole = Completed(address);
+        if (!_domains.HasDomainOf(whole))
+        {
+            return ValueTask.FromResult(new LookupResult(LookupOutcome.NotOurDomain, [], "the domain is not in Store:Domains"));
+        }
+
+        var name = _domains.UserOf(whole, delimiters);
+        return ValueTask.FromResult(AddressName.Parse(name, null) is null
+            ? new LookupResult(LookupOutcome.NoSuchUser, [], "no user can have this name")
+            : new LookupResult(LookupOutcome.Found, [UserOf(name) with { Mailbox = WithDetail(name, whole) }], Untold));
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private static DirectoryUser UserOf(string name) => new(name, null, FrozenDictionary<string, string>.Empty) { IsOfStore = true };
+
+    // Only the store knows whether sales+eu is a subaddress, or a mailbox of its own. Returns null if the address has no detail.
+    private string? WithDetail(string name, string address)
+    {
+        var local = address[..address.LastIndexOf('@')];
+        var delimiter = local.AsSpan().IndexOfAny(delimiters);
+        return delimiter <= 0 || _domains.OneForm(address) == name ? null : name.Insert(name.LastIndexOf('@'), local[delimiter..]);
+    }
+
+    private string Completed(string name) =>
+        options.DefaultDomain.Length == 0 || name.Contains('@', StringComparison.Ordinal) ? name : $"{name}@{options.DefaultDomain}";
+
+    // Returns the canonical name, or null if no store is to be asked about it.
+    private string? NameOf(string typed)
+    {
+        var name = _domains.OneForm(Completed(typed));
+
+        // Dovecot reads alice*admin as a login to alice's mailbox, which would pass her hold, her lock and her place.
+        var isValid = AddressName.Parse(name, defaultDomain: "") is not null && !name.Contains('*', StringComparison.Ordinal);
+        return isValid && (_domains.IsEmpty || _domains.HasDomainOf(name)) ? name : null;
+    }
+}
