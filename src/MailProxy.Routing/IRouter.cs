@@ -45,7 +45,7 @@ public interface IRouter
 
     IReadOnlyList<string> HeldUsers => [];
 
-    /// <summary>The users whom an operator has locked out, each with a note. Each change gives a new object, and raises <see cref="Changed"/>.</summary>
+    /// <summary>The note of each lock, by <see cref="LockNames">its name</see>. Each change gives a new object, and raises <see cref="Changed"/>.</summary>
     IReadOnlyDictionary<string, string> Locks => FrozenDictionary<string, string>.Empty;
 
     /// <summary>The time since Consul last confirmed the routes.</summary>

@@ -9,10 +9,13 @@ public sealed class RoutingOptions
     public RoutingMode Mode { get; set; } = RoutingMode.Consul;
 
     /// <summary>
-    /// The stores, if Mode is static. A user goes to the store that the directory names, or else to the first store. The list may be empty if an auth_http
-    /// service names the servers.
+    /// The stores, if Mode is static. A user goes to the store that the directory names, or else to that of the user's domain, or else to DefaultStore. The
+    /// list may be empty if an auth_http service names the servers.
     /// </summary>
     public List<StaticStoreOptions> Stores { get; set; } = [];
+
+    /// <summary>If Mode is static: id of the store for users whom neither a home nor a domain routes. Empty: the first of Stores.</summary>
+    public string DefaultStore { get; set; } = "";
 
     /// <summary>If Mode is static: the file in which the proxy keeps the users whom an operator has locked. Empty: a restart ends the locks.</summary>
     [RestartOnly]
@@ -34,6 +37,7 @@ public sealed class RoutingOptions
             return
             [
                 .. Stores.Count == 0 ? Array.Empty<string>() : [$"{path}:Stores: stores come from Consul; set {path}:Mode to static, or take them out here."],
+                .. DefaultStore.Length == 0 ? Array.Empty<string>() : [$"{path}:DefaultStore: with Consul, the slot table routes all other users."],
                 .. LastGood.Validate($"{path}:LastGood"),
                 .. Servers.Validate($"{path}:Servers"),
             ];
@@ -46,6 +50,20 @@ public sealed class RoutingOptions
 
         var twice = Stores.GroupBy(store => store.Id, StringComparer.Ordinal).Where(group => group.Count() > 1)
             .Select(group => $"{path}:Stores: '{group.Key}' is named twice.");
-        return [.. Stores.SelectMany((store, index) => store.Validate($"{path}:Stores:{index}")), .. twice];
+        return [.. Stores.SelectMany((store, index) => store.Validate($"{path}:Stores:{index}")), .. twice, .. ValidateRules(path)];
+    }
+
+    private IEnumerable<string> ValidateRules(string path)
+    {
+        if (DefaultStore.Length > 0 && !Stores.Exists(store => store.Id == DefaultStore))
+        {
+            yield return $"{path}:{nameof(DefaultStore)}: {path}:Stores has no store '{DefaultStore}'.";
+        }
+
+        var domains = Stores.SelectMany(store => store.Domains).Select(domain => LockNames.InAscii(domain.ToLowerInvariant()));
+        foreach (var twice in domains.CountBy(domain => domain).Where(domain => domain.Value > 1))
+        {
+            yield return $"{path}:Stores: the domain '{twice.Key}' is named twice. Give its users a home to divide it between stores.";
+        }
     }
 }

@@ -43,6 +43,7 @@ public sealed class RoutingService : IRoutingSource
             () => _feeds is null ? [] : FeedProblems.Of(_feeds, consul.Address).Select(problem => problem.Text), _logger)
         { Homes = new(time) };
         Pins = new(_router);
+        Locks = new(_router, _logger);
         _loss = new RouteLoss(consul.Kv, new ConsulKeys(options.Prefix), () => _feeds!, time, _logger);
         _context = new FeedContext(consul, options.Prefix, _router, watch, time, random, _logger)
         {
@@ -58,6 +59,11 @@ public sealed class RoutingService : IRoutingSource
 
     public ProxyPins Pins { get; }
 
+    public ProxyLocks Locks { get; }
+
+    /// <summary>True while this proxy cannot keep its session in Consul, so that it probably misses changes too.</summary>
+    public bool HasLostConsul => _membership?.Problem is not null;
+
     /// <summary>The reason why this proxy should get no users although it has routes: it alone reaches no store. Otherwise null.</summary>
     public string? Isolation => Reach?.Unreadiness;
 
@@ -66,9 +72,15 @@ public sealed class RoutingService : IRoutingSource
 
     public IReadOnlyList<StoppedTakeover> StoppedTakeovers => [.. _places.Stopped];
 
+    public IReadOnlyList<StandbyState> Standbys => [.. _places.Standbys];
+
     internal RoutingView View => _router.View;
 
     internal StoreReach? Reach => _membership?.Reach;
+
+    private string? DirectLocksProblem => Locks.Direct is [var first, ..] names
+        ? $"{names.Count} lock(s) or unlock(s), such as that of {first}, came by the admin API and not from Consul: see 'mailproxy locks'"
+        : null;
 
     public IReadOnlyList<string> Problems => [.. CodedProblems.Select(problem => problem.Text)];
 
@@ -76,7 +88,7 @@ public sealed class RoutingService : IRoutingSource
     {
         get
         {
-            string?[] others = [_membership?.Problem, _confirmer?.Problem, .. _lastGood?.Problems ?? [], .. _places.Problems];
+            string?[] others = [_membership?.Problem, _confirmer?.Problem, DirectLocksProblem, .. _lastGood?.Problems ?? [], .. _places.Problems];
             return [.. FeedProblems.Of(_feeds, _consul.Address), .. others.OfType<string>().Select(RoutingProblem.Other)];
         }
     }

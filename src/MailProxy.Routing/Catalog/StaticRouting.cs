@@ -1,14 +1,15 @@
 namespace MailProxy.Routing.Catalog;
 
 /// <summary>
-/// Routes users without Consul, by the list of stores in the configuration. A user goes to the store that the directory names. If the directory names none, the
-/// user goes to the first store of the list. If an auth_http service names each user's server, the list may be empty.
+/// Routes users without Consul, by the list of stores in the configuration: by the user's home, then by the domain, then to the default store. If an auth_http
+/// service names each user's server, the list may be empty.
 /// </summary>
 public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRouter
 {
     private readonly Lock _gate = new();
     private volatile Listing _listing = Listing.Of(options, null);
-    private volatile Dictionary<string, string> _locks = [];
+    private Dictionary<string, string> _written = [];
+    private volatile IReadOnlyDictionary<string, string> _locks = new Dictionary<string, string>();
     private Action<string, string>? _tellHomeless;
 
     /// <summary>Raised when the list of stores or the locks have changed.</summary>
@@ -35,12 +36,18 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
     {
         if (directoryHome is null)
         {
-            if (_tellHomeless is not null && _listing is { Stores.Count: > 1, Default.StoreId: { } first })
+            var listing = _listing;
+            if (listing.Domains.Count > 0 && user.LastIndexOf('@') is >= 0 and var at && listing.Domains.TryGetValue(user[(at + 1)..], out var ofDomain))
+            {
+                return ofDomain;
+            }
+
+            if (_tellHomeless is not null && listing is { Stores.Count: > 1, IsDefaultNamed: false, Default.StoreId: { } first })
             {
                 Interlocked.Exchange(ref _tellHomeless, null)?.Invoke(user, first);
             }
 
-            return _listing.Default;
+            return listing.Default;
         }
 
         return _listing.Stores.TryGetValue(directoryHome, out var node)
@@ -64,9 +71,7 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
 
     /// <summary>Reads the locks of before the restart. Operators' commands need not call this.</summary>
     /// <exception cref="IOException">The file exists, and cannot be read.</exception>
-    public void LoadLocks() => _locks = !File.Exists(options.LockFile) ? [] : File.ReadLines(options.LockFile).Select(line => line.Split('\t', 2))
-        .Where(parts => parts[0].Trim().Length > 0).DistinctBy(parts => parts[0].Trim().ToLowerInvariant())
-        .ToDictionary(parts => parts[0].Trim().ToLowerInvariant(), parts => parts.ElementAtOrDefault(1) ?? "");
+    public void LoadLocks() => Apply(LockFile.Read(options.LockFile));
 
     /// <summary>Locks a user out, or ends that.</summary>
     /// <param name="note">Who has locked the user; null to end the lock.</param>
@@ -75,18 +80,15 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
     {
         lock (_gate)
         {
-            var locks = _locks.Where(entry => entry.Key != user).ToDictionary();
+            var locks = _written.Where(entry => LockNames.InAscii(entry.Key) != LockNames.InAscii(user)).ToDictionary();
             if (note is not null)
             {
                 locks[user] = _locks.GetValueOrDefault(user, PrintableText.Of(note));
             }
 
-            _locks = locks;
+            Apply(locks);
             Changed?.Invoke(RouteChange.Nobody);
-            if (KeepsLocks)
-            {
-                ReplacedFile.Write(options.LockFile, file => file.Write(Encoding.UTF8.GetBytes(string.Concat(locks.Select(one => $"{one.Key}\t{one.Value}\n")))));
-            }
+            LockFile.Write(options.LockFile, locks);
         }
     }
 
@@ -99,8 +101,15 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
+    private void Apply(Dictionary<string, string> locks) =>
+        (_written, _locks) = (locks, DomainForm.WithOtherNames(locks, FrozenDictionary<string, string>.Empty));
+
     private sealed record Listing(Dictionary<string, StoreNode> Stores, RouteDecision Default)
     {
+        public required IReadOnlyDictionary<string, RouteDecision> Domains { get; init; }
+
+        public bool IsDefaultNamed { get; init; }
+
         // Builds the list of stores. Addresses that are also in the previous list keep their health state. Removed addresses are no longer probed.
         public static Listing Of(RoutingOptions options, Listing? before)
         {
@@ -111,9 +120,32 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
                 old.Health.Keep(stores.GetValueOrDefault(old.Id)?.Candidates.SelectMany(candidate => candidate.Endpoints) ?? []);
             }
 
-            return new Listing(stores, options.Stores is [var first, ..]
-                ? new RouteDecision(RouteOutcome.Routed, first.Id, stores[first.Id], RouteReason.Static, "first store of the configuration")
-                : new RouteDecision(RouteOutcome.NoRoute, null, null, RouteReason.None, "the directory named no server, and Routing:Stores is empty"));
+            var domains = new Dictionary<string, RouteDecision>(StringComparer.Ordinal);
+            foreach (var store in options.Stores)
+            {
+                foreach (var domain in store.Domains.Select(domain => domain.ToLowerInvariant()))
+                {
+                    domains[domain] = new(RouteOutcome.Routed, store.Id, stores[store.Id], RouteReason.Domain, $"domain {domain} in the configuration");
+                }
+            }
+
+            return new Listing(stores, DefaultOf(options, stores))
+            {
+                Domains = DomainForm.WithOtherNames(domains, FrozenDictionary<string, string>.Empty),
+                IsDefaultNamed = options.DefaultStore.Length > 0,
+            };
+        }
+
+        private static RouteDecision DefaultOf(RoutingOptions options, Dictionary<string, StoreNode> stores)
+        {
+            if (stores.TryGetValue(options.DefaultStore, out var named))
+            {
+                return new(RouteOutcome.Routed, named.Id, named, RouteReason.Static, "Routing:DefaultStore");
+            }
+
+            return options.Stores is [var first, ..]
+                ? new(RouteOutcome.Routed, first.Id, stores[first.Id], RouteReason.Static, "first store of the configuration")
+                : new(RouteOutcome.NoRoute, null, null, RouteReason.None, "the directory named no server, and Routing:Stores is empty");
         }
     }
 }

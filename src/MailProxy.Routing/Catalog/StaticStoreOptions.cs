@@ -26,7 +26,7 @@ public sealed class StaticStoreOptions
     /// </summary>
     public StoreTlsMode Tls { get; set; } = StoreTlsMode.StartTls;
 
-    /// <summary>How the proxy logs in at this store: external, token, master, password or bearer. If empty, the setting Stores:Login applies.</summary>
+    /// <summary>How the proxy logs in at this store: external, token, master, password, bearer or common. If empty, the setting Stores:Login applies.</summary>
     public string Login { get; set; } = "";
 
     /// <summary>
@@ -35,8 +35,27 @@ public sealed class StaticStoreOptions
     /// </summary>
     public StoreProxyHeader Proxy { get; set; } = StoreProxyHeader.None;
 
+    /// <summary>Domains whose users live at this store, unless the directory names another.</summary>
+    public List<string> Domains { get; set; } = [];
+
+    /// <summary>
+    /// What a user hears who logs in by a protocol that this store lacks, such as: Use outlook.office365.com. At most 200
+    /// characters of ASCII.
+    /// </summary>
+    public string Elsewhere { get; set; } = "";
+
     public IEnumerable<string> Validate(string path)
     {
+        foreach (var domain in Domains.Where(domain => Uri.CheckHostName(domain) != UriHostNameType.Dns))
+        {
+            yield return $"{path}:{nameof(Domains)}: '{domain}' is not a domain.";
+        }
+
+        if (StoreNode.ElsewhereProblem(Elsewhere) is { } unfit)
+        {
+            yield return $"{path}:{nameof(Elsewhere)}: {unfit}.";
+        }
+
         if (StoreId.Problem(Id) is { } problem)
         {
             yield return $"{path}:Id: {problem}.";
@@ -78,7 +97,10 @@ public sealed class StaticStoreOptions
             ? [new StoreCandidate(Address, ports, health)]
             : [.. Addresses.Select(
                 entry => new StoreCandidate(entry.Address, entry.Ports.Count == 0 ? ports : entry.Ports.ToFrozenDictionary(), health, entry.Weight))];
-        return new StoreNode(Id, candidates[0].Address, candidates[0].Ports, Tls, Login.Length == 0 ? null : Login, StoreState.Online) { ProxyHeader = Proxy }
-            .With(health, candidates);
+        return new StoreNode(Id, candidates[0].Address, candidates[0].Ports, Tls, Login.Length == 0 ? null : Login, StoreState.Online)
+        {
+            ProxyHeader = Proxy,
+            Elsewhere = Elsewhere,
+        }.With(health, candidates);
     }
 }

@@ -34,6 +34,9 @@ public sealed class StoreCandidate
     /// <summary>An explanation from the address's checks in Consul, or an empty text.</summary>
     public string Detail { get; }
 
+    /// <summary>True if the server is registered with the role standby.</summary>
+    public bool IsStandby { get; init; }
+
     public CheckResults Checks { get; init; } = CheckResults.None;
 
     public StoreUpkeep Upkeep { get; init; } = StoreUpkeep.None;
@@ -58,13 +61,13 @@ public sealed class StoreCandidate
     /// other server is allowed to serve them until the proxies have reassigned them.
     /// </summary>
     internal StoreCandidate Usable(StoreHealth health) =>
-        IsOut ? new StoreCandidate(Address, Ports, health, Weight, isOut: false, Detail, Server) { Upkeep = Upkeep, Checks = Checks } : this;
+        IsOut ? new(Address, Ports, health, Weight, isOut: false, Detail, Server) { Upkeep = Upkeep, Checks = Checks, IsStandby = IsStandby } : this;
 
     internal bool IsSameMachine(StoreCandidate other) =>
         Address == other.Address && Ports.Any(port => other.Ports.TryGetValue(port.Key, out var known) && known == port.Value);
 
     internal static bool Same(StoreCandidate left, StoreCandidate right) =>
         left.Address == right.Address && left.Server == right.Server && left.Weight == right.Weight && left.IsOut == right.IsOut && left.Detail == right.Detail
-        && left.Upkeep == right.Upkeep && left.Checks == right.Checks && left.Ports.Count == right.Ports.Count
+        && left.Upkeep == right.Upkeep && left.Checks == right.Checks && left.IsStandby == right.IsStandby && left.Ports.Count == right.Ports.Count
         && left.Ports.All(p => right.Ports.TryGetValue(p.Key, out var port) && port == p.Value);
 }

@@ -14,6 +14,12 @@ public sealed record StoreNode(
     /// <summary>The kind of PROXY header at the start of connections to the store. HTTP connections never have this header.</summary>
     public StoreProxyHeader ProxyHeader { get; init; }
 
+    /// <summary>What a user hears who logs in by a protocol that the store lacks, or an empty text.</summary>
+    public string Elsewhere { get; init; } = "";
+
+    /// <summary>True if mail goes to the store by SMTP, so that the store's 250 means only that it is in a queue.</summary>
+    public bool HasQueue => Ports.ContainsKey(StoreService.Smtp) && !Ports.ContainsKey(StoreService.Lmtp);
+
     /// <summary>True if the store is offline because an operator has said so.</summary>
     public bool IsSetOffline { get; init; }
 
@@ -42,6 +48,9 @@ public sealed record StoreNode(
     /// True if the operator allows a user to be on several servers at the same time: the store's meta key <c>spread</c> has the value <c>free</c>.
     /// </summary>
     internal bool IsSpreadFree { get; init; }
+
+    /// <summary>The spread with which the servers are registered. The store's table says which one applies.</summary>
+    internal ServerSpread Spread { get; init; }
 
     /// <summary>
     /// The server that the store had alone, before it got more. Null if this proxy has never seen the store with one server, or if that server is gone.
@@ -77,6 +86,10 @@ public sealed record StoreNode(
             Uses = uses,
             Placement = null
         };
+
+    /// <summary>Says why a text cannot be <see cref="Elsewhere"/>, or returns null. It is sent as a part of one line.</summary>
+    internal static string? ElsewhereProblem(string text) =>
+        text.Length > 200 || text.Any(character => character is < ' ' or > '~') ? "write at most 200 characters of printable ASCII" : null;
 
     public StoreNode With(StoreHealth health, IReadOnlyList<StoreCandidate> candidates) => this with { Health = health, Candidates = candidates };
 }

@@ -26,4 +26,7 @@ public enum StoreService
 
     /// <summary>HTTP if Tls is none, otherwise HTTPS.</summary>
     Http,
+
+    /// <summary>SMTP, for a store without LMTP. Such a store puts mail into a queue of its own.</summary>
+    Smtp,
 }

@@ -41,6 +41,9 @@ internal sealed record ConsulKeys(string Prefix)
     /// <summary>The folder that names each proxy with its own copy of the users. Its key has no session, so it stays while the proxy is stopped.</summary>
     public string Copies => $"{Proxies}.copies/";
 
+    /// <summary>The folder that names each proxy which has not stopped in order. Its keys have no session.</summary>
+    public string Known => $"{Proxies}.known/";
+
     /// <summary>When a proxy last saw Consul go back in time.</summary>
     public string Rewound => $"{Proxies}.rewound";
 

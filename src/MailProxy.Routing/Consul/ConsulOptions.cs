@@ -90,6 +90,14 @@ public sealed class ConsulOptions
         return copy;
     }
 
+    /// <summary>Returns the same settings for another agent.</summary>
+    public ConsulOptions WithAddress(string address)
+    {
+        var copy = (ConsulOptions)MemberwiseClone();
+        copy.Address = address;
+        return copy;
+    }
+
     /// <summary>Lists every error, with the name of the setting or environment variable that is wrong.</summary>
     public IEnumerable<string> Validate(string path)
     {

@@ -11,6 +11,12 @@ public sealed record FullService(StoreService Service, bool Greets, int Held)
         var plain = ServiceLoad.PlainOf(Service);
         var dovecot = plain == StoreService.Sieve ? "managesieve" : StoreHealthMonitor.NameOf(plain);
         var where = $"{StoreHealthMonitor.NameOf(Service)} at {endpoint}";
+        if (Service == StoreService.Smtp)
+        {
+            return $"{where} serves nobody beyond {Held} connections. In Postfix, the likely limit is default_process_limit or "
+                + "smtpd_client_connection_count_limit";
+        }
+
         if (Greets)
         {
             return $"{where} takes no login beyond {Held} sessions. In Dovecot, the likely limit is process_limit of "

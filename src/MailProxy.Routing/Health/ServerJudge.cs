@@ -27,7 +27,10 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
 
     // The first of these services that a server offers shows whether the server is alive.
     private static readonly StoreService[] Order =
-        [StoreService.Imaps, StoreService.Imap, StoreService.Pop3s, StoreService.Pop3, StoreService.Lmtp, StoreService.Submission, StoreService.Sieve];
+    [
+        StoreService.Imaps, StoreService.Imap, StoreService.Pop3s, StoreService.Pop3, StoreService.Lmtp, StoreService.Smtp, StoreService.Submission,
+        StoreService.Sieve,
+    ];
 
     private readonly LifeSigns _life = new(health, options, time);
 
@@ -100,7 +103,7 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
     {
         var queue = health.Queues.Of(endpoint);
         var wasBusy = queue.WasBusySince(now - (long)(Stall.TotalSeconds * time.TimestampFrequency));
-        if (service != StoreService.Lmtp)
+        if (!service.TakesMail())
         {
             // Logins queue at a frozen server too, so only a queue that was there before the silence counts.
             return wasBusy && queue.Waiting > 0;

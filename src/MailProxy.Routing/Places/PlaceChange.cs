@@ -11,6 +11,7 @@ internal sealed class PlaceChange
         (_before, _by) = (before, by);
         Servers = [.. before.Servers];
         (Owners, Next) = before.Copy();
+        (Spread, NextSpread) = (before.Spread, before.NextSpread);
     }
 
     public long Epoch => _before.Epoch + 1;
@@ -21,6 +22,10 @@ internal sealed class PlaceChange
 
     public short[] Next { get; }
 
+    public ServerSpread Spread { get; set; }
+
+    public ServerSpread? NextSpread { get; set; }
+
     /// <summary>Creates the first table of a store, in which no server has any users yet.</summary>
     public static PlaceTable First(string by, IEnumerable<string> servers, DateTimeOffset now, int count = PlaceHash.Count)
     {
@@ -30,8 +35,8 @@ internal sealed class PlaceChange
     }
 
     /// <summary>Creates the first table of a store that had only one server. All users stay there, so no session has to end.</summary>
-    public static PlaceTable Grown(string by, string server, DateTimeOffset now, int count = PlaceHash.Count) =>
-        new(1, by, [new PlaceServer(server, ServerState.Up, now)], new short[count], new short[count]);
+    public static PlaceTable Grown(string by, string server, DateTimeOffset now, int count = PlaceHash.Count, ServerSpread spread = default) =>
+        new(1, by, [new PlaceServer(server, ServerState.Up, now)], new short[count], new short[count]) { Spread = spread };
 
     /// <summary>Returns the finished table. A server without users is left out if <paramref name="isWanted"/> returns false for that server.</summary>
     public PlaceTable Done(Func<PlaceServer, bool>? isWanted = null)
@@ -46,7 +51,7 @@ internal sealed class PlaceChange
             }
         }
 
-        return new PlaceTable(Epoch, _by, Servers, Owners, Next);
+        return new PlaceTable(Epoch, _by, Servers, Owners, Next) { Spread = Spread, NextSpread = NextSpread };
     }
 
     private static void MoveUp(short[] places, int removed)

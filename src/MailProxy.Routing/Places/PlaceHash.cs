@@ -33,5 +33,17 @@ public static class PlaceHash
         return place;
     }
 
+    /// <summary>With <see cref="ServerSpread.Domain"/>, the name is hashed from its last @ on. Names without one share a place.</summary>
+    public static int PlaceOf(string user, ServerSpread spread)
+    {
+        if (spread != ServerSpread.Domain)
+        {
+            return PlaceOf(user);
+        }
+
+        var at = user.LastIndexOf('@');
+        return PlaceOf(at < 0 ? "@" : Rules.LockNames.InAscii(user[at..]));
+    }
+
     private sealed record Known(string User, int Place);
 }

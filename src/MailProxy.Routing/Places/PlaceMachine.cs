@@ -20,7 +20,7 @@ internal static class PlaceMachine
     {
         if (scene.Table is not { } table)
         {
-            return scene.Listed.Count > 1 ? PlaceStep.Write(Begin(scene)) : PlaceStep.None;
+            return NeedsTable(scene) && Begin(scene) is { } first ? PlaceStep.Write(first) : PlaceStep.None;
         }
 
         // Without the table in Consul, a proxy that starts now would make a table of its own.
@@ -29,8 +29,24 @@ internal static class PlaceMachine
             return PlaceStep.Write(new PlaceChange(table, scene.Self).Done());
         }
 
+        if (SpreadChange.Next(scene, table) is { } change)
+        {
+            return change;
+        }
+
+        if (table.Spread == ServerSpread.Standby)
+        {
+            return StandbyMachine.Next(scene, table);
+        }
+
+        // Until the spread has changed, a standby must not get a share of the users.
+        if (scene.Spread == ServerSpread.Standby)
+        {
+            scene = scene with { Listed = scene.Listed.Where(server => !server.Value.IsStandby).ToDictionary() };
+        }
+
         // Fence commands come last, so that a command that keeps failing does not stop the other steps.
-        return Leave(scene, table) ?? Finish(scene, table) ?? TakeBack(scene, table) ?? StopSparing(scene, table) ?? AllowBack(scene, table)
+        return Leave(scene, table) ?? GoOn(scene, table)
             ?? (table.IsChanging || !scene.HaveConfirmed(table.Epoch) ? null : Return(scene, table) ?? Move(scene, table) ?? Close(scene, table))
             ?? Command(scene, table) ?? PlaceStep.None;
     }
@@ -40,14 +56,27 @@ internal static class PlaceMachine
     /// step even if the result is true.
     /// </summary>
     public static bool IsDue(PlaceScene scene) => scene.Table is null
-        ? scene.Listed.Count > 1
+        ? NeedsTable(scene)
         : scene.Table.IsChanging || Next(scene with { Members = new Dictionary<string, long> { [scene.Self] = scene.Table.Epoch } }).Kind != PlaceStepKind.None;
 
-    private static PlaceTable Begin(PlaceScene scene)
+    /// <summary>Finishes or undoes what has begun. Returns null if that is not due.</summary>
+    internal static PlaceStep? GoOn(PlaceScene scene, PlaceTable table) =>
+        Finish(scene, table) ?? TakeBack(scene, table) ?? StopSparing(scene, table) ?? AllowBack(scene, table);
+
+    private static bool NeedsTable(PlaceScene scene) => scene.Listed.Count > (scene.Spread == ServerSpread.One ? 1 : 0);
+
+    private static PlaceTable? Begin(PlaceScene scene)
     {
+        if (scene.Spread == ServerSpread.Standby)
+        {
+            var serving = scene.Listed.Where(listed => !listed.Value.IsStandby).Select(listed => listed.Key)
+                .OrderByDescending(name => name == scene.FirstServer).ThenBy(name => name, StringComparer.Ordinal).FirstOrDefault();
+            return serving is null ? null : PlaceChange.Grown(scene.Self, serving, scene.Now, scene.Count, scene.Spread);
+        }
+
         if (scene.FirstServer is { } server)
         {
-            return PlaceChange.Grown(scene.Self, server, scene.Now, scene.Count);
+            return PlaceChange.Grown(scene.Self, server, scene.Now, scene.Count, scene.Spread);
         }
 
         // The users of a place without a server may use any server. So the first table already gives out the places. Only those with sessions follow at the
@@ -56,11 +85,11 @@ internal static class PlaceMachine
         var change = new PlaceChange(empty, scene.Self);
         var unused = Enumerable.Range(0, scene.Count).Count(place => scene.SessionsOf?.Invoke(place) == 0);
         PlaceBalance.Rebalance(change, scene with { Pace = unused });
-        return new PlaceTable(empty.Epoch, scene.Self, change.Servers, change.Owners, change.Next);
+        return new PlaceTable(empty.Epoch, scene.Self, change.Servers, change.Owners, change.Next) { Spread = scene.Spread };
     }
 
     // If most proxies cannot log in to a server, takes the users away from that server.
-    private static PlaceStep? Leave(PlaceScene scene, PlaceTable table)
+    internal static PlaceStep? Leave(PlaceScene scene, PlaceTable table)
     {
         var silent = TakeoverBrake.Failing(scene, table).Where(server => TakeoverBrake.ReasonFor(server, scene, table) is null)
             .Select(server => server.Name).ToHashSet();
@@ -87,7 +116,15 @@ internal static class PlaceMachine
             }
         }
 
-        PlaceBalance.Evacuate(change, scene);
+        if (table.Spread == ServerSpread.Standby)
+        {
+            StandbyMachine.Evacuate(change, scene);
+        }
+        else
+        {
+            PlaceBalance.Evacuate(change, scene);
+        }
+
         return PlaceStep.Write(change.Done());
     }
 
@@ -104,7 +141,7 @@ internal static class PlaceMachine
         return PlaceStep.Write(change.Done());
     }
 
-    private static PlaceStep? Finish(PlaceScene scene, PlaceTable table)
+    internal static PlaceStep? Finish(PlaceScene scene, PlaceTable table)
     {
         var isConfirmed = scene.HaveConfirmed(table.Epoch);
         bool IsFenced(PlaceServer server) => server is { State: ServerState.Leaving, Fence: > 0 } && scene.Fenced.Contains((server.Name, server.Fence));
@@ -141,6 +178,11 @@ internal static class PlaceMachine
             }
         }
 
+        if (table.Spread == ServerSpread.Standby && change.Owners[0] != table.OwnerOf(0))
+        {
+            StandbyMachine.HandOver(change, table, scene);
+        }
+
         return PlaceStep.Write(change.Done(server => IsWanted(scene, server)));
     }
 
@@ -148,7 +190,7 @@ internal static class PlaceMachine
     private static bool IsWanted(PlaceScene scene, PlaceServer server) =>
         scene.Listed.ContainsKey(server.Name) || server.Fence > 0 || server.State != ServerState.Gone;
 
-    private static PlaceStep? Command(PlaceScene scene, PlaceTable table)
+    internal static PlaceStep? Command(PlaceScene scene, PlaceTable table)
     {
         var servers = table.Servers.Where(server => server.Fence > 0 && server.State switch
         {
@@ -228,7 +270,7 @@ internal static class PlaceMachine
         return null;
     }
 
-    private static PlaceStep? Return(PlaceScene scene, PlaceTable table)
+    internal static PlaceStep? Return(PlaceScene scene, PlaceTable table)
     {
         // A dead server that still has users cannot leave, because too many servers are out. The rest of the others ends then: they may work by now.
         var isNeeded = table.Servers.Any(server => !server.IsOut && scene.Silent.ContainsKey(server.Name) && !scene.Faulty.ContainsKey(server.Name));
@@ -296,6 +338,9 @@ internal sealed record PlaceStep(PlaceStepKind Kind, PlaceTable? Table = null, I
 
     /// <summary>True if the step undoes a change, because a proxy did not confirm it. There must be a pause before the next attempt.</summary>
     public bool IsTakenBack { get; init; }
+
+    /// <summary>The programs for a standby that have to run.</summary>
+    public IReadOnlyList<StandbyCall> Calls { get; init; } = [];
 
     public static PlaceStep Write(PlaceTable table) => new(PlaceStepKind.Write, table);
 }

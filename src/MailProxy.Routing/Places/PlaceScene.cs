@@ -30,6 +30,19 @@ internal sealed record PlaceScene(
     /// <summary>The successful (exit code 0) commands that allow a fenced server to write again, by server and epoch (the version of the table).</summary>
     public IReadOnlySet<(string Server, long Epoch)> Lifted { get; init; } = Nothing;
 
+    /// <summary>The spread with which the servers are registered. The table may still have another.</summary>
+    public ServerSpread Spread { get; init; }
+
+    /// <summary>True if some proxy knows only <see cref="ServerSpread.One"/>, or does not take part.</summary>
+    public bool HasOlderProxies { get; init; }
+
+    public bool HasCatchUp { get; init; }
+
+    public bool HasPromote { get; init; }
+
+    /// <summary>The programs for a standby that have just ended. The value is true for the exit code 0.</summary>
+    public IReadOnlyDictionary<StandbyCall, bool> Answers { get; init; } = FrozenDictionary<StandbyCall, bool>.Empty;
+
     /// <summary>The server that the store had alone, before it got more. Null if this proxy does not know of one.</summary>
     public string? FirstServer { get; init; }
 
@@ -70,4 +83,4 @@ internal sealed record PlaceScene(
 }
 
 /// <param name="IsOut">True if the server must give up its users, because it is in maintenance or one of its checks is critical.</param>
-internal sealed record ListedServer(int Weight, bool IsOut);
+internal sealed record ListedServer(int Weight, bool IsOut, bool IsStandby = false);

@@ -33,6 +33,14 @@ public sealed record PlaceServer(string Name, ServerState State, DateTimeOffset 
     /// <summary>When the server last lost its users because it failed. Null if it never has.</summary>
     public DateTimeOffset? FailedAt { get; init; }
 
+    /// <summary>With a standby: true if this server's copy may lack mail, so that it gets no users.</summary>
+    public bool IsBehind { get; init; }
+
+    public SwitchOrder Switch { get; init; }
+
+    /// <summary>The epoch to pass to the program that promotes this server's copy. Users wait until it is 0 again.</summary>
+    public long Promote { get; init; }
+
     /// <summary>True if the server counts as dead or frozen.</summary>
     public bool IsOut => State is ServerState.Leaving or ServerState.Gone;
 

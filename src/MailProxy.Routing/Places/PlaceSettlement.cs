@@ -17,13 +17,14 @@ internal static class PlaceSettlement
             var places = new HashSet<int>();
             foreach (var (user, _) in at)
             {
-                var pin = pinOf(user) is { } name && table.IndexOf(name) is var index and not PlaceTable.None ? table.Servers[index] : null;
+                var name = table.Spread == ServerSpread.One ? pinOf(user) : null;
+                var pin = name is not null && table.IndexOf(name) is var index and not PlaceTable.None ? table.Servers[index] : null;
                 if (pin is { State: not ServerState.Gone } && pin.Name != server)
                 {
                     return false;
                 }
 
-                places.Add(pin?.Name == server ? PlaceUses.Pinned : PlaceHash.PlaceOf(user));
+                places.Add(pin?.Name == server ? PlaceUses.Pinned : PlaceHash.PlaceOf(user, table.Spread));
             }
 
             if (!IsSettled(table, server, place => places.Contains(place) ? 1 : 0, isSilent(server)))
@@ -49,6 +50,11 @@ internal static class PlaceSettlement
             || (state == ServerState.Leaving && table.Servers[index].Fence == 0 && isSilent))
         {
             return true;
+        }
+
+        if (table.NextSpread is not null)
+        {
+            return Enumerable.Range(0, table.Count).Append(PlaceUses.Pinned).All(place => uses(place) == 0);
         }
 
         // Users who are not tied to one server could be on a server that is about to be fenced (kept from writing). Their sessions must end before this proxy

@@ -28,8 +28,17 @@ public sealed class PlaceTable
 
     public int Count => _owners.Length;
 
+    public ServerSpread Spread { get; init; }
+
+    /// <summary>Not null while all users wait, because the spread changes.</summary>
+    public ServerSpread? NextSpread { get; init; }
+
+    /// <summary>The server that has all users, or null if the store has no standby.</summary>
+    public PlaceServer? Serving => Spread == ServerSpread.Standby ? Servers[_owners[0]] : null;
+
     /// <summary>True if some users have to wait, because their place is moving, or because a server is leaving, returning or closing.</summary>
-    public bool IsChanging => !_owners.AsSpan().SequenceEqual(_next) || Servers.Any(server => server.State is not (ServerState.Up or ServerState.Gone));
+    public bool IsChanging => NextSpread is not null || !_owners.AsSpan().SequenceEqual(_next)
+        || Servers.Any(server => server.State is not (ServerState.Up or ServerState.Gone));
 
     /// <summary>
     /// Returns the index of the server that has a place (group of users). While the place is moving, the result is its old server. The result
@@ -78,7 +87,7 @@ public sealed class PlaceTable
     {
         // If a server comes back into use, the users who are pinned to it must go there. These users could be in any place (group of users), so all places are
         // returned.
-        var isAny = before is null || Servers.Any(
+        var isAny = before is null || NextSpread != before.NextSpread || Serving?.Promote != before.Serving?.Promote || Servers.Any(
             server => server.State != ServerState.Gone && before.Servers.All(old => old.Name != server.Name || old.State == ServerState.Gone));
         var changes = new BitArray(Count, isAny);
         for (var place = 0; place < Count && !isAny; place++)

@@ -7,20 +7,22 @@ namespace MailProxy.Routing.Places;
 ///  {"name":"mail-2","state":"up","since":"...","places":"1365-1999,2001-4095","gets":"0-9"}]}
 /// </code>
 /// The field "places" lists the places that a server has. The field "gets" lists the places that are moving to the server. If no server lists a place, the
-/// place's users may use any server.
+/// place's users may use any server. With a spread other than "one", the list is called "nodes": older proxies then cannot read the table, and so
+/// neither change nor confirm it.
 /// </summary>
 internal static class PlaceTableFormat
 {
     // The maximum number of servers of a store. If you raise this limit, it must still fit into the 16-bit indexes of the table.
     private const int MaxServers = 1_000;
 
-    public static byte[] Write(PlaceTable table) => JsonSerializer.SerializeToUtf8Bytes(
-        new PlaceDocument(table.Epoch, table.By, [.. table.Servers.Select((server, index) => new PlaceServerDocument(
-            server.Name, server.State.ToString().ToLowerInvariant(), server.Since, server.Why.Length > 0 ? server.Why : null, server.IsDrained ? true : null,
-            NullIfZero(server.Fence), NullIfZero(server.Lift), NullIfZero(server.Taken), Ranges(table.Count, place => table.OwnerOf(place) == index),
-            Ranges(table.Count, place => table.NextOf(place) == index && table.OwnerOf(place) != index), server.Rest,
-            server.IsSpared ? true : null, server.FailedAt))]),
-        RoutingJson.Default.PlaceDocument);
+    public static byte[] Write(PlaceTable table)
+    {
+        PlaceServerDocument[] servers = [.. table.Servers.Select((server, index) => DocumentOf(server, index, table))];
+        var document = table is { Spread: ServerSpread.One, NextSpread: null }
+            ? new PlaceDocument(table.Epoch, table.By, servers)
+            : new PlaceDocument(table.Epoch, table.By, null, NameOf(table.Spread), table.NextSpread is { } next ? NameOf(next) : null, servers);
+        return JsonSerializer.SerializeToUtf8Bytes(document, RoutingJson.Default.PlaceDocument);
+    }
 
     public static bool TryRead(
         ReadOnlySpan<byte> value, [NotNullWhen(true)] out PlaceTable? table, [NotNullWhen(false)] out string? problem, int count = PlaceHash.Count)
@@ -32,7 +34,7 @@ internal static class PlaceTableFormat
             return false;
         }
 
-        if (document.Epoch is not > 0 || document.Servers is not { Count: <= MaxServers } servers)
+        if (document.Epoch is not > 0 || (document.Servers ?? document.Nodes) is not { Count: <= MaxServers } servers)
         {
             problem = $"epoch is missing, or there are more than {MaxServers} servers";
             return false;
@@ -73,6 +75,9 @@ internal static class PlaceTableFormat
                 Rest = server.Rest,
                 IsSpared = server.Spared == true && state == ServerState.Leaving,
                 FailedAt = server.Failed,
+                IsBehind = server.Behind == true,
+                Switch = ValueOf<SwitchOrder>(server.Switch) ?? SwitchOrder.None,
+                Promote = server.Promote ?? 0,
             });
         }
 
@@ -81,9 +86,34 @@ internal static class PlaceTableFormat
             next[place] = next[place] == PlaceTable.None ? owners[place] : next[place];
         }
 
-        table = new PlaceTable(document.Epoch.Value, document.By ?? "", read, owners, next);
+        var (spread, nextSpread) = (ValueOf<ServerSpread>(document.Spread ?? "one"), ValueOf<ServerSpread>(document.NextSpread));
+        if (spread is null || (nextSpread is null && document.NextSpread is not null))
+        {
+            problem = "its spread is unknown";
+            return false;
+        }
+
+        if (spread == ServerSpread.Standby && (owners[0] == PlaceTable.None || owners.Distinct().Count() > 1 || next.Distinct().Count() > 1))
+        {
+            problem = "with a standby, one server must have all places";
+            return false;
+        }
+
+        table = new PlaceTable(document.Epoch.Value, document.By ?? "", read, owners, next) { Spread = spread.Value, NextSpread = nextSpread };
         return true;
     }
+
+    private static PlaceServerDocument DocumentOf(PlaceServer server, int index, PlaceTable table) => new(
+        server.Name, NameOf(server.State), server.Since, server.Why.Length > 0 ? server.Why : null, server.IsDrained ? true : null,
+        NullIfZero(server.Fence), NullIfZero(server.Lift), NullIfZero(server.Taken), Ranges(table.Count, place => table.OwnerOf(place) == index),
+        Ranges(table.Count, place => table.NextOf(place) == index && table.OwnerOf(place) != index), server.Rest,
+        server.IsSpared ? true : null, server.FailedAt, server.IsBehind ? true : null,
+        server.Switch == SwitchOrder.None ? null : NameOf(server.Switch), NullIfZero(server.Promote));
+
+    private static string NameOf(Enum value) => value.ToString().ToLowerInvariant();
+
+    private static T? ValueOf<T>(string? name)
+        where T : struct, Enum => Enum.TryParse<T>(name, ignoreCase: true, out var value) && Enum.IsDefined(value) ? value : null;
 
     private static long? NullIfZero(long epoch) => epoch == 0 ? null : epoch;
 
@@ -141,9 +171,11 @@ internal static class PlaceTableFormat
 }
 
 /// <summary>The JSON value of the Consul key <c>mailproxy/places/STORE</c>.</summary>
-internal sealed record PlaceDocument(long? Epoch, string? By, IReadOnlyList<PlaceServerDocument?>? Servers);
+internal sealed record PlaceDocument(
+    long? Epoch, string? By, IReadOnlyList<PlaceServerDocument?>? Servers, string? Spread = null, string? NextSpread = null,
+    IReadOnlyList<PlaceServerDocument?>? Nodes = null);
 
 /// <summary>A server in the JSON value of the Consul key <c>mailproxy/places/STORE</c>.</summary>
 internal sealed record PlaceServerDocument(
     string? Name, string? State, DateTimeOffset Since, string? Why, bool? Drained, long? Fence, long? Lift, long? Taken, string? Places, string? Gets,
-    ServerRest? Rest, bool? Spared, DateTimeOffset? Failed);
+    ServerRest? Rest, bool? Spared, DateTimeOffset? Failed, bool? Behind, string? Switch, long? Promote);

@@ -5,6 +5,8 @@ namespace MailProxy.Routing.Places;
 /// <param name="UsesOf">Returns the counters of this proxy's sessions at a server of a store.</param>
 internal sealed record PlaceView(IReadOnlyDictionary<string, PlaceTable> Tables, string? Problem, Func<string, string, PlaceUses> UsesOf)
 {
+    public const string Undecided = "the proxies have not decided yet which server has which users";
+
     /// <summary>True if <see cref="Problem"/> is ignored for a store that has no table. The users of such a store can then use any of its servers.</summary>
     public bool IsFreeWithoutTable { get; init; }
 
@@ -28,7 +30,8 @@ internal sealed record PlaceView(IReadOnlyDictionary<string, PlaceTable> Tables,
     }
 
     /// <summary>True if each user of a store must be on only one server at a time.</summary>
-    public static bool IsOneServer(StoreNode store) => !store.IsSpreadFree && store.Candidates.Count > 1;
+    public static bool IsOneServer(StoreNode store) =>
+        !store.IsSpreadFree && (store.Candidates.Count > 1 || store.Spread != ServerSpread.One);
 
     /// <summary>
     /// Returns the store. If each user must stay on one server, the returned store has a <see cref="StorePlacement"/>, which chooses the server.
@@ -42,11 +45,17 @@ internal sealed record PlaceView(IReadOnlyDictionary<string, PlaceTable> Tables,
             return store;
         }
 
+        // Questions about the whole store go to its first address, which must not be that of an old copy.
+        if (table?.Serving is { } serving && store.Candidates.FirstOrDefault(server => server.Server == serving.Name) is { } first)
+        {
+            store = store.With(store.Health, [first, .. store.Candidates.Except([first])]) with { Address = first.Address, Ports = first.Ports };
+        }
+
         var problem = table is not null ? Problem : IsFreeWithoutTable ? null : Problem ?? ProblemWithoutTable(store);
         return store with { Placement = new StorePlacement(store, table, problem, server => UsesOf(store.Id, server)) };
     }
 
     // Other proxies may still have all users on the store's first server. A proxy that does not know this server must not choose one.
     private string? ProblemWithoutTable(StoreNode store) =>
-        store.FirstServer is not null || Unshared.Contains(store.Id) ? null : "the proxies have not decided yet which server has which users";
+        store.FirstServer is not null || Unshared.Contains(store.Id) ? null : Undecided;
 }

@@ -8,6 +8,7 @@ internal sealed class StorePlacement
     private readonly StoreNode? _first;
     private readonly PlaceTable? _table;
     private readonly StoreNode?[] _servers;
+    private readonly ServerSpread _spread;
     private readonly string? _problem;
     private readonly Func<string, PlaceUses> _usesOf;
 
@@ -17,6 +18,7 @@ internal sealed class StorePlacement
     public StorePlacement(StoreNode store, PlaceTable? table, string? problem, Func<string, PlaceUses> usesOf)
     {
         _table = table;
+        _spread = table?.Spread ?? store.Spread;
         _problem = problem;
         _usesOf = usesOf;
         _store = store.At(null, usesOf(""));
@@ -25,19 +27,26 @@ internal sealed class StorePlacement
         _free = able.Count == 0 || able.Count == store.Candidates.Count ? _store : _store.With(store.Health, able);
 
         // A store that has just grown keeps all users on its first server until there is a table.
-        _first = table is null && store.Candidates.FirstOrDefault(candidate => candidate.Server == store.FirstServer && !candidate.IsOut) is { } first
+        _first = table is null && store.Candidates.FirstOrDefault(candidate => candidate.Server == store.FirstServer)
+            is { IsOut: false, IsStandby: false } first
             ? store.At(first, usesOf(first.Server)) : null;
         _servers = table is null ? [] :
         [
             .. table.Servers.Select(server => store.Candidates.FirstOrDefault(candidate => candidate.Server == server.Name) is { } candidate
                 ? store.At(candidate, usesOf(server.Name)) : null),
         ];
+
+        // Commands use the store of a held user too, and must not get an old copy.
+        if (table?.Serving is not null && _servers[table.OwnerOf(0)] is { } serving)
+        {
+            _store = serving;
+        }
     }
 
     /// <param name="pinned">The server to which the user is pinned, or null if the user is not pinned to a server.</param>
     public RouteDecision Decide(string user, string? pinned, RouteReason reason, string detail)
     {
-        var place = PlaceHash.PlaceOf(user);
+        var place = PlaceHash.PlaceOf(user, _spread);
         if (_problem is not null)
         {
             return Held(_store, place, reason, $"{detail}; {_problem}", isMoving: false);
@@ -48,6 +57,13 @@ internal sealed class StorePlacement
             return new RouteDecision(RouteOutcome.Routed, _first.Id, _first, reason, detail) { Place = place };
         }
 
+        if ((_spread != ServerSpread.One || _table?.NextSpread is not null) && WhyAllWait(place) is { } wait)
+        {
+            return Held(_store, place, reason, $"{detail}; {wait}", isMoving: _table is not null);
+        }
+
+        // A pin would part a user from the domain's other users, or lead to an old copy.
+        pinned = _spread == ServerSpread.One ? pinned : null;
         if (pinned is not null && _table is not null && _table.IndexOf(pinned) is var index and not PlaceTable.None
             && _table.Servers[index].State != ServerState.Gone)
         {
@@ -70,6 +86,15 @@ internal sealed class StorePlacement
                 ? Held(_store, place, reason, $"{detail}; its server {_table.Servers[owner].Name} is gone, and no other can take over", isMoving: true)
             : At(owner, place, reason, detail, pin);
     }
+
+    private string? WhyAllWait(int place) => _table switch
+    {
+        null => PlaceView.Undecided,
+        { NextSpread: not null } => "the store's spread changes",
+        { Serving: { Promote: > 0 } serving } => $"{serving.Name} is being promoted",
+        _ when _table.OwnerOf(place) == PlaceTable.None => PlaceView.Undecided,
+        _ => null,
+    };
 
     private RouteDecision At(short server, int place, RouteReason reason, string detail, PlaceUses? pin = null) => _servers[server] is { } node
         ? new RouteDecision(RouteOutcome.Routed, node.Id, node, reason, detail) { Place = place, PinnedUses = pin }

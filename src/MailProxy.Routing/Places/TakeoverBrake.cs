@@ -8,18 +8,19 @@ internal static class TakeoverBrake
 
     /// <summary>The servers that are in use although most proxies cannot log in there.</summary>
     public static IEnumerable<PlaceServer> Failing(PlaceScene scene, PlaceTable table) =>
-        table.Servers.Where(server => !server.IsOut && scene.Silent.ContainsKey(server.Name));
+        table.Servers.Where(server => !server.IsOut && scene.Silent.ContainsKey(server.Name) && (table.Serving ?? server) == server);
 
     /// <summary>Returns why a failing server must keep its users, or null if they may move.</summary>
     public static string? ReasonFor(PlaceServer server, PlaceScene scene, PlaceTable table)
     {
-        if (!table.Servers.Any(other => !other.IsOut && !other.IsDrained && scene.IsHealthy(other.Name)))
+        var takers = table.Servers.Where(other => StandbyMachine.IsReady(other, scene)).ToList();
+        if (takers.Count == 0)
         {
-            return "no other server can take them";
+            return table.Serving is null ? "no other server can take them" : "no standby answers that has caught up";
         }
 
         // An operator has decided.
-        if (server.IsDrained)
+        if (server.IsDrained || takers.Exists(other => other.Switch == SwitchOrder.Forced))
         {
             return null;
         }

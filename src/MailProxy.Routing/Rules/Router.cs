@@ -21,7 +21,7 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
 
     public IReadOnlyList<string> HeldUsers => Counted.Held;
 
-    public IReadOnlyDictionary<string, string> Locks => _view.Locks;
+    public IReadOnlyDictionary<string, string> Locks => _view.AppliedLocks;
 
     // There can be a million pins, so they are counted again only after a change.
     private CountedPins Counted
@@ -82,7 +82,7 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
         lock (_publishing)
         {
             var before = _view;
-            var next = change(before).WithStores();
+            var next = change(before).WithStores().WithLocks();
             MarkBack(before, next);
             FollowPins(before.Pins, next.Pins, moved);
             isFirst = before.Loaded != ViewParts.All;

@@ -28,8 +28,13 @@ internal sealed record RoutingView
     /// <summary>The reason why the slot table cannot be used, or null if the table can be used or does not exist.</summary>
     public string? UnusableSlots { get; init; }
 
-    /// <summary>See <see cref="IRouter.Locks"/>.</summary>
+    /// <summary>The locks from Consul.</summary>
     public IReadOnlyDictionary<string, string> Locks { get; init; } = new Dictionary<string, string>();
+
+    public DirectLocks Direct { get; init; } = DirectLocks.None;
+
+    /// <summary>See <see cref="IRouter.Locks"/>.</summary>
+    public IReadOnlyDictionary<string, string> AppliedLocks { get; private init; } = new Dictionary<string, string>();
 
     /// <summary>The stores by id, without the states that operators have set.</summary>
     public IReadOnlyDictionary<string, StoreNode> Services { get; init; } = new Dictionary<string, StoreNode>();
@@ -47,6 +52,18 @@ internal sealed record RoutingView
     /// <summary>Returns a copy in which <see cref="Stores"/> is up to date.</summary>
     public RoutingView WithStores() =>
         this with { Stores = Services.ToDictionary(s => s.Key, s => Places?.Place(Judge(Places.WithFullServers(s.Value))) ?? Judge(s.Value)) };
+
+    /// <summary>Returns a copy in which <see cref="AppliedLocks"/> is up to date.</summary>
+    public RoutingView WithLocks()
+    {
+        if (Direct.IsEmpty)
+        {
+            return this with { AppliedLocks = Locks };
+        }
+
+        var direct = Direct.Settle(Locks);
+        return this with { Direct = direct, AppliedLocks = direct.Over(Locks) };
+    }
 
     // An operator can take a store offline, but cannot make a failed store healthy.
     private StoreNode Judge(StoreNode node) => UnreadableStates.TryGetValue(node.Id, out var problem)

@@ -34,6 +34,40 @@ public sealed class StaticRoutingTests
     }
 
     [Theory]
+    [InlineData("alice@example.org", "c", "c")]
+    [InlineData("alice@example.org", null, "a")]
+    [InlineData("alice@xn--mnchen-3ya.example", null, "a")]
+    [InlineData("alice@sub.example.org", null, "b")]
+    [InlineData("alice", null, "b")]
+    public async Task A_home_comes_before_the_domain_and_that_before_the_named_default(string user, string? home, string store)
+    {
+        await using var routing = new StaticRouting(new()
+        {
+            Mode = RoutingMode.Static,
+            DefaultStore = "b",
+            Stores = [Store("a", "Example.ORG", "münchen.example"), Store("b"), Store("c")],
+        });
+
+        Assert.Equal(store, routing.Router.Route(user, home).StoreId);
+    }
+
+    [Fact]
+    public void A_domain_at_two_stores_and_an_unknown_default_are_errors()
+    {
+        var options = new RoutingOptions
+        {
+            Mode = RoutingMode.Static,
+            DefaultStore = "z",
+            Stores = [Store("a", "münchen.example"), Store("b", "xn--mnchen-3ya.example")],
+        };
+
+        Assert.Collection(
+            options.Validate("Routing"),
+            error => Assert.Contains("has no store 'z'", error, StringComparison.Ordinal),
+            error => Assert.Contains("is named twice", error, StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(null, RouteOutcome.Routed, "store-1", RouteReason.Static)]
     [InlineData("store-2", RouteOutcome.Routed, "store-2", RouteReason.DirectoryHome)]
     [InlineData("store-3", RouteOutcome.NoRoute, "store-3", RouteReason.DirectoryHome)]
@@ -95,4 +129,7 @@ public sealed class StaticRoutingTests
         Assert.Single(new RoutingOptions { Stores = Two.Stores }.Validate("Routing"));
         Assert.Empty(Two.Validate("Routing"));
     }
+
+    private static StaticStoreOptions Store(string id, params string[] domains) =>
+        new() { Id = id, Address = "10.0.0.1", Ports = { [StoreService.Imap] = 143 }, Domains = [.. domains] };
 }

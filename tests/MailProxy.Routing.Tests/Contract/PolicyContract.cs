@@ -81,7 +81,7 @@ public sealed partial class PolicyContract(ConsulTargets targets) : IClassFixtur
         Assert.True(SlotTableParser.TryParse("""{"count":4,"ranges":[{"from":0,"to":3,"store":"store-1"}]}"""u8.ToArray(), out var slots, out _));
         await routes.Slots.WriteAsync(slots, (await routes.Slots.ReadAsync(None)).Index, None);
         using var admin = new ClusterAdmin(await targets.ClientAsync(target, policies["operator"]), "mailproxy", "mail-store");
-        Assert.Equal("proxy-1", Assert.Single(await admin.ProxiesAsync(None)).Node);
+        Assert.Equal("proxy-1", Assert.Single(await admin.Proxies.ListAsync(None)).Node);
         Assert.Equal("store-1", Assert.Single(await admin.StoresAsync(None)).Id);
         Assert.DoesNotContain(log.Warnings, warning => warning.Contains("denied", StringComparison.OrdinalIgnoreCase));
     }

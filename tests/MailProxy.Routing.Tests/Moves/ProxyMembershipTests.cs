@@ -34,15 +34,15 @@ public sealed class ProxyMembershipTests
         // Four proxies together may send at most three requests per second to Consul. That includes each proxy's five watches, which repeat their queries every
         // 30 s.
         await time.SeePauseAsync();
-        Assert.Equal(1, handler.Count("PUT /v1/kv/"));
+        Assert.Equal(2, handler.Count("PUT /v1/kv/"));
         Assert.InRange(handler.Count("PUT /v1/session/renew/"), 9, 11);
-        Assert.Equal(handler.All, 2 + handler.Count("PUT /v1/session/renew/"));
+        Assert.Equal(handler.All, 3 + handler.Count("PUT /v1/session/renew/"));
 
         // The proxy reports a new version of its routes within a second.
         Volatile.Write(ref routes, new AppliedRoutes(6, 0, null));
         time.Advance(TimeSpan.FromSeconds(1));
         await time.SeePauseAsync();
-        Assert.Equal(2, handler.Count("PUT /v1/kv/"));
+        Assert.Equal(3, handler.Count("PUT /v1/kv/"));
     }
 
     [Theory]

@@ -3,11 +3,17 @@ using MailProxy.Routing.Places;
 namespace MailProxy.Routing.Tests.Places;
 
 /// <summary>The coordinator in a <see cref="PlaceModel"/>: the proxy that changes which server has which users. Any proxy can have this role.</summary>
-internal sealed class ModelCoordinator(ModelTables tables, int proxies, bool hasFence, bool isPinned, ModelRule without)
+internal sealed class ModelCoordinator(ModelTables tables, int proxies, bool hasFence, bool isPinned, ModelRule without, ModelStandby? standby)
 {
     private static readonly DateTimeOffset Later = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private readonly Dictionary<(int Table, int Epoch, int Confirmed, int Servers), List<(int Table, int Kept)>> _decisions = [];
+
+    /// <summary>The table of a store in which the user is on A.</summary>
+    public PlaceTable FirstTable => new(1, "", [.. ModelTables.Names.Select(name => new PlaceServer(name, ServerState.Up, default))], [0], [0])
+    {
+        Spread = standby is null ? ServerSpread.One : ServerSpread.Standby,
+    };
 
     /// <summary>Returns the state after the coordinator has written a table.</summary>
     public ModelState Written(ModelState state, (int Table, int Kept) decision)
@@ -42,11 +48,14 @@ internal sealed class ModelCoordinator(ModelTables tables, int proxies, bool has
             }
 
             var scene = Scene(state, now, confirmed, silent, seen >> 5, isPatient: (seen & 4) == 0, pace: seen >> 3 & 1, isWellInformed: (seen & 16) == 0);
-            if (PlaceMachine.Next(scene) is { Kind: PlaceStepKind.Write, Table: { } table }
-                && Decision(scene.Table, table) is var decision && !found.Contains(decision))
+            var written = seen == 0 && standby is not null ? ModelStandby.Orders(scene.Table!).ToList() : [];
+            if (PlaceMachine.Next(scene) is { Kind: PlaceStepKind.Write, Table: { } next })
             {
-                found.Add(decision);
+                standby?.Judge(scene, next);
+                written.Add(next);
             }
+
+            found.AddRange([.. written.Select(table => Decision(scene.Table, table)).Except(found)]);
         }
 
         return found;
@@ -87,7 +96,7 @@ internal sealed class ModelCoordinator(ModelTables tables, int proxies, bool has
     public PlaceScene Scene(ModelState state, int now, int confirmed, int silent, int listed, bool isPatient, int pace, bool isWellInformed)
     {
         var table = tables.ById(tables.LastId(state.History));
-        table = table is null ? null : new PlaceTable(now + 1, "", table.Servers, [table.OwnerOf(0)], [table.NextOf(0)]);
+        table = table is null ? null : new PlaceTable(now + 1, "", table.Servers, [table.OwnerOf(0)], [table.NextOf(0)]) { Spread = table.Spread };
         if (without == ModelRule.Confirmed || (without == ModelRule.Taken && table?.IsChanging == false))
         {
             confirmed = now + 1;
@@ -99,7 +108,7 @@ internal sealed class ModelCoordinator(ModelTables tables, int proxies, bool has
             catalog["A"] = new ListedServer(listed == 1 ? 0 : 1, false);
         }
 
-        return new PlaceScene(
+        var scene = new PlaceScene(
             "", Later, table, catalog, new Dictionary<string, long> { ["p"] = confirmed },
             ModelTables.Names.Where((_, server) => (silent & 1 << server) != 0).ToDictionary(name => name, _ => ""))
         {
@@ -110,6 +119,7 @@ internal sealed class ModelCoordinator(ModelTables tables, int proxies, bool has
             Pace = pace,
             Count = 1,
         };
+        return standby is null ? scene : standby.Tell(scene, isWellInformed);
     }
 
     private static HashSet<(string Server, long Epoch)> Done(Func<int, bool> isDone) =>

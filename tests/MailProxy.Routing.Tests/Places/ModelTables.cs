@@ -98,7 +98,8 @@ internal sealed class ModelTables
     {
         static string Name(PlaceTable table, short server) => server == PlaceTable.None ? "any server" : table.Servers[server].Name;
         return table is null ? "none" : string.Join(
-            ", ", table.Servers.Select(server => $"{server.Name} {server.State}{(server.Lift > 0 ? " to be lifted" : server.Fence > 0 ? " with a fence" : "")}")
+            ", ", table.Servers.Select(server => $"{server.Name} {server.State}{(server.Lift > 0 ? " to be lifted" : server.Fence > 0 ? " with a fence" : "")}"
+                    + (table.Serving is null ? "" : $" (behind: {server.IsBehind}, switch: {server.Switch}, promote: {server.Promote})"))
                 .Append($"the place is on {Name(table, table.OwnerOf(0))}{(table.NextOf(0) == table.OwnerOf(0) ? "" : $" and moves to {Name(table, table.NextOf(0))}")}"));
     }
 
@@ -107,17 +108,20 @@ internal sealed class ModelTables
         var servers = (table?.Servers ?? []).Select(server => new PlaceServer(server.Name, server.State, default)
         {
             IsDrained = server.IsDrained,
+            IsBehind = isLast && server.IsBehind,
+            Switch = isLast ? server.Switch : SwitchOrder.None,
+            Promote = Math.Min(server.Promote, 1),
             Fence = Math.Min(server.Fence, 1),
             Lift = isLast ? Math.Min(server.Lift, 1) : 0,
             Taken = !isLast || server.Taken == 0 || server.State == ServerState.Up ? 0 : Math.Max(1, server.Taken - shift),
         }).ToList();
         var key = table is null ? "" : string.Join(
-            ";", servers.Select(server => $"{server.Name}{server.State}{server.IsDrained}{server.Fence}{server.Lift}{server.Taken}")
+            ";", servers.Select(server => server.ToString())
                 .Append(table.OwnerOf(0).ToString(CultureInfo.InvariantCulture)).Append(table.NextOf(0).ToString(CultureInfo.InvariantCulture)));
         if (!_tableIds.TryGetValue(key, out var id))
         {
             _tableIds[key] = id = _tables.Count;
-            var known = table is null ? null : new PlaceTable(1, "", servers, [table.OwnerOf(0)], [table.NextOf(0)]);
+            var known = table is null ? null : new PlaceTable(1, "", servers, [table.OwnerOf(0)], [table.NextOf(0)]) { Spread = table.Spread };
             _tables.Add((known, RouteBy(known)));
         }
 

@@ -28,11 +28,12 @@ internal sealed class PlaceModel
     /// <param name="isPinned">True if the user is pinned to server A. A may then disappear from Consul's catalog.</param>
     /// <param name="isNew">True if the store has just got its second server, so the user may be on A or B. If false, the user starts on A.</param>
     /// <param name="without">The rule that is left out.</param>
-    public PlaceModel(int proxies, int lag, bool hasFence, bool isPinned, bool isNew = false, ModelRule without = ModelRule.None)
+    /// <param name="standby">Not null if B is the standby of A.</param>
+    public PlaceModel(int proxies, int lag, bool hasFence, bool isPinned, bool isNew = false, ModelRule without = ModelRule.None, ModelStandby? standby = null)
     {
         (_proxies, _lag, _hasFence, _isNew, _without) = (proxies, lag, hasFence, isNew, without);
         _tables = new ModelTables(isPinned);
-        _coordinator = new ModelCoordinator(_tables, proxies, hasFence, isPinned, without);
+        _coordinator = new ModelCoordinator(_tables, proxies, hasFence, isPinned, without, standby);
         _sessions = new ModelSessions(_tables, isPinned, without);
     }
 
@@ -40,9 +41,7 @@ internal sealed class PlaceModel
     {
         get
         {
-            var first = _isNew ? null
-                : new PlaceTable(1, "", [.. ModelTables.Names.Select(name => new PlaceServer(name, ServerState.Up, default))], [0], [0]);
-            var state = new ModelState(_tables.Start(first), 0, 0, 0);
+            var state = new ModelState(_tables.Start(_isNew ? null : _coordinator.FirstTable), 0, 0, 0);
             for (var proxy = 0; proxy < _proxies; proxy++)
             {
                 state = state.With(proxy, new ModelProxy(0, 0, true, 0, false));

@@ -1,3 +1,4 @@
+using MailProxy.Routing.Places;
 using MailProxy.Testing;
 using Xunit;
 
@@ -31,6 +32,23 @@ public sealed class PlaceModelTests(ITestOutputHelper output)
         }
     }
 
+    /// <summary>The last column says whether there are programs for catching up and for the promotion.</summary>
+    public static TheoryData<int, int, bool, bool> StandbyWorlds
+    {
+        get
+        {
+            var worlds = new TheoryData<int, int, bool, bool>();
+            foreach (var (proxies, lag) in TestScale.IsFull ? new[] { (2, 2) } : [(1, 2), (2, 1)])
+            {
+                worlds.Add(proxies, lag, false, false);
+                worlds.Add(proxies, lag, false, true);
+                worlds.Add(proxies, lag, true, true);
+            }
+
+            return worlds;
+        }
+    }
+
     public static TheoryData<ModelRule> Rules => [.. Enum.GetValues<ModelRule>().Where(rule => rule != ModelRule.None)];
 
     [Theory, MemberData(nameof(Worlds))]
@@ -55,6 +73,21 @@ public sealed class PlaceModelTests(ITestOutputHelper output)
             var stuck = model.Stuck(proxyAway, serverAway);
             Assert.True(stuck is null, $"proxy {proxyAway} and server {serverAway} stay away, and the user does not get on:\n{stuck}");
         }
+    }
+
+    [Theory, MemberData(nameof(StandbyWorlds))]
+    [Trait(Tier.Name, Tier.Slow)]
+    public void With_a_standby_no_user_is_on_both_servers_or_on_one_that_is_behind(int proxies, int lag, bool hasFence, bool hasPrograms)
+    {
+        var standby = new ModelStandby(hasPrograms);
+        var model = new PlaceModel(proxies, lag, hasFence, isPinned: false, standby: standby);
+        var trace = model.Explore();
+        output.WriteLine($"{model.States.Count} states");
+        Assert.True(trace is null, trace);
+        Assert.True(standby.Faults.Count == 0, string.Join("\n", standby.Faults.Take(5)));
+        Assert.Equal(Enum.GetValues<SwitchOrder>(), standby.Handovers.Order());
+        var stuck = model.Stuck(Nobody, Nobody);
+        Assert.True(stuck is null, $"all is repaired, and the user does not get on:\n{stuck}");
     }
 
     [Theory, MemberData(nameof(Rules))]

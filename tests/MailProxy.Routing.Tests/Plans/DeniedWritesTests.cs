@@ -64,11 +64,11 @@ public sealed class DeniedWritesTests(ConsulTargets targets) : IClassFixture<Con
         using var root = targets.Client(target);
         using var admin = new ClusterAdmin(targets.Client(target), _prefix, "mail-store");
         await root.Kv.PutAsync($"{_prefix}/proxies/proxy-of-yesterday", """{"version":"1"}"""u8.ToArray(), None);
-        Assert.Empty(await admin.ProxiesAsync(None));
+        Assert.Empty(await admin.Proxies.ListAsync(None));
 
         var session = await root.Session.CreateAsync(new() { Name = "proxy-1", Behavior = "delete" }, None);
         Assert.True(await root.Kv.AcquireAsync($"{_prefix}/proxies/proxy-1", """{"version":"1"}"""u8.ToArray(), session, None));
-        Assert.Equal("proxy-1", Assert.Single(await admin.ProxiesAsync(None)).Node);
+        Assert.Equal("proxy-1", Assert.Single(await admin.Proxies.ListAsync(None)).Node);
         await root.Session.DestroyAsync(session, None);
     }
 }

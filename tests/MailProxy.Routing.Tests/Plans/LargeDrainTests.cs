@@ -134,7 +134,9 @@ public sealed class LargeDrainTests
 
         Assert.Contains("the 4 slots are first split into 16", rig.Output, StringComparison.Ordinal);
         Assert.Contains("users go ahead", rig.Output, StringComparison.Ordinal);
-        Assert.InRange((await rig.PinsAsync()).Count, 150, 300);
+
+        // Half of a slot's users have got pins. With lent turns, up to 127 of their moves had begun, and have ended.
+        Assert.InRange((await rig.PinsAsync()).Count, 100, 300);
         await Eventually.TrueAsync(rig.RoutesAreRight);
     }
 

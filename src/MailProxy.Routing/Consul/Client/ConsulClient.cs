@@ -41,5 +41,7 @@ public sealed class ConsulClient : IConsulClient
 
     public IConsulStatus Status { get; }
 
+    internal ConsulHttp Http => _http;
+
     public void Dispose() => _http.Dispose();
 }

@@ -95,7 +95,7 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
 
     private void Take(IReadOnlyList<ServiceHealth> answer)
     {
-        _current = _vanished.Join(answer, _current);
+        _current = _vanished.Join(answer, [.. _current.Where(instance => !MayGoAtOnce(instance))]);
         var next = Read(_current);
         if (!_loaded || !Same(_known, next))
         {
@@ -107,6 +107,10 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
             _context.Router.Publish(view => Apply(view, next), change);
         }
     }
+
+    // Such a server was removed on purpose if it vanishes. One with an agent also vanishes when it is stopped for a repair.
+    private bool MayGoAtOnce(ServiceHealth instance) =>
+        instance.Checks.Count == 0 && _context.Router.View.Stores.GetValueOrDefault(instance.Service.Id) is { IsSetOffline: true };
 
     private bool HasMovedServer(StoreNode store) =>
         _known.GetValueOrDefault(store.Id) is { Candidates.Count: > 1 } known && known.Candidates.Any(
@@ -124,7 +128,7 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
 
     private static bool Same(StoreNode left, StoreNode right) =>
         left.Tls == right.Tls && left.Login == right.Login && left.State == right.State && left.StateDetail == right.StateDetail
-        && left.IsSpreadFree == right.IsSpreadFree
+        && left.IsSpreadFree == right.IsSpreadFree && left.Spread == right.Spread && left.Elsewhere == right.Elsewhere
         && left.Candidates.Count == right.Candidates.Count && left.Candidates.Zip(right.Candidates).All(pair => StoreCandidate.Same(pair.First, pair.Second));
 
     private Dictionary<string, StoreNode> Read(IReadOnlyList<ServiceHealth> answer)

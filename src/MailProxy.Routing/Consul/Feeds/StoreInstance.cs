@@ -11,11 +11,17 @@ internal sealed record StoreInstance(
     /// <summary>True if the operator allows a user to be on several servers of the store at the same time.</summary>
     public bool IsSpreadFree { get; init; }
 
+    public Places.ServerSpread Spread { get; init; }
+
+    public bool IsStandby { get; init; }
+
     /// <summary>
     /// For a node of an active/standby pair: a number above 0 that grows with each takeover. The node with the highest term became active last. 0 for other
     /// stores.
     /// </summary>
     public ulong Term { get; init; }
+
+    public string Elsewhere { get; init; } = "";
 
     public CheckResults Checks { get; init; } = CheckResults.None;
 

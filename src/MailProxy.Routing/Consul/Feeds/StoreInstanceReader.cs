@@ -5,7 +5,7 @@ internal static class StoreInstanceReader
 {
     private const string SilentAgent = "its Consul agent is silent; it stays in use while it works";
 
-    private static readonly string[] Logins = ["external", "token", "master", "password", "bearer"];
+    private static readonly string[] Logins = ["external", "token", "master", "password", "bearer", "common"];
 
     /// <summary>Returns the instance. If the instance cannot be used, returns null and adds the reason to <paramref name="problems"/>.</summary>
     /// <param name="lastGood">The last good result for this instance. Settings that cannot be read are taken from this result.</param>
@@ -29,7 +29,8 @@ internal static class StoreInstanceReader
             ?? ConnectionProblem(instance)
             ?? (login is not null && !Logins.Contains(login) ? $"meta login '{login}' is unknown: use one of {string.Join(", ", Logins)}" : null);
         var spread = meta.GetValueOrDefault("spread", "one");
-        problem ??= spread is "one" or "free" ? null : $"meta spread '{spread}' is unknown: use one or free";
+        var isStandby = meta.GetValueOrDefault("role") == "standby";
+        problem ??= SpreadProblem(spread, isStandby, instance.Node.Node);
         var proxy = meta.GetValueOrDefault("proxy", "none");
         problem ??= proxy is "none" or "v2" ? null : $"meta proxy '{proxy}' is unknown: use none or v2";
         if (problem is not null)
@@ -42,10 +43,43 @@ internal static class StoreInstanceReader
         {
             Term = ulong.TryParse(meta.GetValueOrDefault(StoreMeta.Term), NumberStyles.None, CultureInfo.InvariantCulture, out var term) ? term : 0,
             Upkeep = StoreUpkeep.Read(meta, wrong => problems.Add($"store {id}: {wrong}")),
+            Elsewhere = ElsewhereOf(id, meta, problems),
             Checks = checks,
             IsSpreadFree = spread == "free",
+            Spread = spread switch
+            {
+                "domain" => Places.ServerSpread.Domain,
+                "standby" => Places.ServerSpread.Standby,
+                _ => Places.ServerSpread.One,
+            },
+            IsStandby = isStandby,
             ProxyHeader = proxy == "v2" ? StoreProxyHeader.V2 : StoreProxyHeader.None,
         };
+    }
+
+    // Older proxies do not read the role, but they ignore a server whose spread they do not know.
+    private static string? SpreadProblem(string spread, bool isStandby, string node)
+    {
+        if (spread is not ("one" or "free" or "domain" or "standby"))
+        {
+            return $"meta spread '{spread}' is unknown: use one, free, domain or standby";
+        }
+
+        return isStandby && spread != "standby"
+            ? $"{node} has the role standby, so each server of the store needs the meta spread 'standby' (docs/standby.md)" : null;
+    }
+
+    // A text that cannot be sent is left out, because the store must go on taking mail.
+    private static string ElsewhereOf(string id, IReadOnlyDictionary<string, string> meta, ISet<string> problems)
+    {
+        var text = meta.GetValueOrDefault("elsewhere", "");
+        if (StoreNode.ElsewhereProblem(text) is { } problem)
+        {
+            problems.Add($"store {id}: meta elsewhere is ignored: {problem}");
+            return "";
+        }
+
+        return text;
     }
 
     internal static string AddressOf(ServiceHealth instance) => instance.Service.Address.Length != 0 ? instance.Service.Address : instance.Node.Address;

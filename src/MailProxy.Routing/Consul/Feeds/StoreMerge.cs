@@ -36,6 +36,7 @@ internal static class StoreMerge
                 {
                     Upkeep = instance.Upkeep,
                     Checks = instance.Checks,
+                    IsStandby = instance.IsStandby,
                 });
             }
             else
@@ -44,12 +45,21 @@ internal static class StoreMerge
             }
         }
 
+        // While the servers are registered again one by one, the stricter spread holds.
+        var spread = instances.Max(instance => instance.Spread);
+        if (instances.FirstOrDefault(instance => instance.Spread != spread) is { } odd)
+        {
+            problems.Add($"store {first.Id}: register {odd.Node} with the meta spread '{spread.ToString().ToLowerInvariant()}', as the other servers are");
+        }
+
         health.Keep(candidates.SelectMany(candidate => candidate.Endpoints));
         var state = first.IsOut ? StoreState.Offline : StoreState.Online;
         return new StoreNode(first.Id, first.Address, first.Ports, first.Tls, first.Login, state, DetailOf(candidates))
         {
-            IsSpreadFree = first.IsSpreadFree,
+            IsSpreadFree = first.IsSpreadFree && spread == Places.ServerSpread.One,
+            Spread = spread,
             ProxyHeader = first.ProxyHeader,
+            Elsewhere = first.Elsewhere,
         }.With(health, candidates);
     }
 

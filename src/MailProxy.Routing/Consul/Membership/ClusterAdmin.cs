@@ -2,7 +2,7 @@ using MailProxy.Routing.Consul.Servers;
 
 namespace MailProxy.Routing.Consul.Membership;
 
-/// <summary>Lists the running proxies and the stores in Consul, and sets the state of a store. Operators' commands use this class.</summary>
+/// <summary>Lists the proxies and the stores in Consul, and sets the state of a store. Operators' commands use this class.</summary>
 public sealed class ClusterAdmin : IDisposable
 {
     private readonly IConsulClient _consul;
@@ -23,17 +23,7 @@ public sealed class ClusterAdmin : IDisposable
 
     public string Address => _consul.Address;
 
-    /// <summary>Lists every running proxy, sorted by name. A proxy that has died stays listed for up to 30 s.</summary>
-    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
-    public async Task<IReadOnlyList<ProxyListing>> ProxiesAsync(CancellationToken cancellationToken)
-    {
-        var below = _keys.Proxies;
-        var all = await _consul.Kv.ListAsync(below, default, cancellationToken);
-
-        // A running proxy locks its key with a Consul session. Keys without a session came from a backup or were written by hand, so they are skipped.
-        return [.. all.Value.Where(pair => pair.Session is not null).Select(pair => Listing(pair.Key[below.Length..], pair))
-            .OrderBy(listing => listing.Node, StringComparer.Ordinal)];
-    }
+    public ProxyRoster Proxies => new(_consul, _keys);
 
     /// <summary>Lists the stores, sorted by id. A store is listed if it is registered in Consul, or if an operator has set a state for it.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
@@ -75,6 +65,22 @@ public sealed class ClusterAdmin : IDisposable
             JsonSerializer.SerializeToUtf8Bytes(new OperatorStateDocument { State = word }, RoutingJson.Default.OperatorStateDocument),
             cancellationToken);
 
+    /// <summary>Returns the note of each lock, by user or <c>@domain</c>.</summary>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    public async Task<IReadOnlyDictionary<string, string>> LocksAsync(CancellationToken cancellationToken)
+    {
+        var locks = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var pair in (await _consul.Kv.ListAsync(_keys.Locks, default, cancellationToken)).Value)
+        {
+            if (pair.Key[_keys.Locks.Length..].TrimEnd('/').Trim() is { Length: > 0 } name)
+            {
+                locks.TryAdd(name.ToLowerInvariant(), PrintableText.Of(Encoding.UTF8.GetString(pair.Value ?? [])));
+            }
+        }
+
+        return locks;
+    }
+
     /// <summary>Locks a user out, or ends that. Returns false if nothing had to change.</summary>
     /// <param name="note">Who has locked the user; null to end the lock.</param>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
@@ -99,15 +105,6 @@ public sealed class ClusterAdmin : IDisposable
     }
 
     public void Dispose() => _consul.Dispose();
-
-    private static ProxyListing Listing(string node, KvPair pair)
-    {
-        // The proxy is running, so it is listed even if the value of its key is not valid.
-        var document = LiveProxies.Read(pair);
-        return new ProxyListing(
-            node, document?.Version, document?.Started, document?.Applied ?? 0,
-            Uri.TryCreate(document?.Admin, UriKind.Absolute, out var admin) ? admin : null);
-    }
 }
 
 /// <summary>A store that is registered in Consul, or for which an operator has set a state.</summary>

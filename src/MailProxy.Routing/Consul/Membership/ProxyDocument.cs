@@ -25,6 +25,9 @@ internal sealed record ProxyDocument
     /// </summary>
     public int? SlotCount { get; init; }
 
+    /// <summary>In <c>.known/NODE</c>: true if an operator has said that the proxy is switched off. Otherwise null.</summary>
+    public bool? IsForgotten { get; init; }
+
     /// <summary>Null unless some proxy reaches no store (<see cref="StoreReach"/>).</summary>
     public ReachReport? Reach { get; init; }
 }

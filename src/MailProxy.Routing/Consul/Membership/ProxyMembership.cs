@@ -34,6 +34,8 @@ internal sealed class ProxyMembership(
     private ReachReport? _toldReach;
     private (string? Session, bool HasOwnUsers) _toldCopy;
     private long _written;
+    private (string? Session, long At) _toldKnown;
+    private bool _mayBeKnown;
 
     /// <summary>Completes when the proxy is listed in Consul. Also completes if Consul refuses that, because the token lacks the permission.</summary>
     public Task ListedAsync => _listed.Task;
@@ -49,9 +51,10 @@ internal sealed class ProxyMembership(
     public async ValueTask DisposeAsync()
     {
         await _loop.DisposeAsync();
+        using var limit = new CancellationTokenSource(StopLimit, time);
+        await LeaveRosterAsync(limit.Token);
         if (_session is not null)
         {
-            using var limit = new CancellationTokenSource(StopLimit, time);
             try
             {
                 await consul.Session.DestroyAsync(_session, limit.Token);
@@ -126,6 +129,7 @@ internal sealed class ProxyMembership(
             }
 
             await TellCopyAsync();
+            await JoinRosterAsync();
             (_told, _toldReach, _written) = (routes, reach, time.GetTimestamp());
             Volatile.Write(ref _problem, null);
             _listed.TrySetResult();
@@ -134,6 +138,40 @@ internal sealed class ProxyMembership(
         catch (ConsulException e)
         {
             return Failed(e);
+        }
+    }
+
+    // This key outlasts the session, so that commands still know a proxy that has lost Consul (see ProxyRoster).
+    private async Task JoinRosterAsync()
+    {
+        if (_toldKnown.Session == _session && time.GetElapsedTime(_toldKnown.At) < RewriteEvery)
+        {
+            return;
+        }
+
+        var document = new ProxyDocument { Version = options.Version, Started = _started, Admin = options.Admin };
+        _mayBeKnown = true;
+        await consul.Kv.PutAsync(
+            keys.Known + options.NodeId, JsonSerializer.SerializeToUtf8Bytes(document, RoutingJson.Default.ProxyDocument), _loop.Token);
+        _toldKnown = (_session, time.GetTimestamp());
+    }
+
+    private async Task LeaveRosterAsync(CancellationToken limit)
+    {
+        if (!_mayBeKnown)
+        {
+            return;
+        }
+
+        try
+        {
+            await consul.Kv.DeleteAsync(keys.Known + options.NodeId, limit);
+        }
+        catch (Exception e) when (e is ConsulException or OperationCanceledException)
+        {
+            logger.LogWarning(
+                "Consul has not heard that this proxy stops ({Problem}). If it does not start again, run: mailproxy proxies forget {Node}", e.Message,
+                options.NodeId);
         }
     }
 

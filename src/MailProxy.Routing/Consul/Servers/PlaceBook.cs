@@ -240,7 +240,7 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     private bool HasOnlyLogins(string store, string server)
     {
         var listed = router.View.Services.GetValueOrDefault(store)?.Candidates.FirstOrDefault(candidate => candidate.Server == server);
-        var logins = listed?.Ports.Keys.Where(service => service != StoreService.Lmtp).Sum(service => listed.For(service)!.Load.Own.Busy);
+        var logins = listed?.Ports.Keys.Where(service => !service.TakesMail()).Sum(service => listed.For(service)!.Load.Own.Busy);
         return UsesOf(store, server).Total <= logins && !UncountedUsersOf(store).Any(use => use.Server == server);
     }
 

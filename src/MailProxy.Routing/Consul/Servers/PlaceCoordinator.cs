@@ -31,6 +31,7 @@ internal sealed class PlaceCoordinator(
     private static readonly TimeSpan FenceWait = TimeSpan.FromMilliseconds(100);
 
     private readonly Signal _signal = new();
+    private readonly StandbyPrograms _programs = new(options, time, logger);
     private readonly ConcurrentDictionary<(string What, string Store, string Server, long Epoch), bool> _commands = new();
     private readonly Dictionary<string, Standing> _standings = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, List<StoppedTakeover>> _stopped = new(StringComparer.Ordinal);
@@ -100,7 +101,7 @@ internal sealed class PlaceCoordinator(
             return null;
         }
 
-        var scene = Look(store, known?.Table, standing) with { IsTableLost = known?.Index == 0 };
+        var scene = _programs.Tell(Look(store, known?.Table, standing), store.Id) with { IsTableLost = known?.Index == 0 };
         var reported = WithSilences(scene, store.Id, _ => true);
         if (StoppedIn(reported, store.Id).Count > 0)
         {
@@ -133,13 +134,16 @@ internal sealed class PlaceCoordinator(
     {
         var members = await consul.Kv.ListAsync(keys.Members, new ConsulQuery(Consistent: true), cancellationToken);
         var live = await LiveAsync(cancellationToken);
-        scene = scene with
-        {
-            Members = members.Value.ToDictionary(pair => pair.Key[keys.Members.Length..], pair => EpochOf(pair, store.Id), StringComparer.Ordinal),
-        };
+        var said = members.Value.ToDictionary(pair => pair.Key[keys.Members.Length..], MemberDocument.Read, StringComparer.Ordinal);
+        scene = scene with { Members = said.ToDictionary(one => one.Key, one => one.Value.Epochs?.GetValueOrDefault(store.Id) ?? 0) };
         scene = WithMajority(scene, store.Id, live);
         var missing = live.Except(scene.Members.Keys).Order(StringComparer.Ordinal).ToList();
-        if (known is null && missing.Count > 0)
+        var older = missing.Concat(said.Where(one => !one.Value.KnowsSpreads).Select(one => one.Key)).ToList();
+        scene = scene with { HasOlderProxies = older.Count > 0 };
+
+        // A first table that leaves all users on one server agrees with the proxies that know only this server.
+        var staysOnOne = store.Spread == ServerSpread.Standby || (store.Spread == ServerSpread.Domain && store.FirstServer is not null);
+        if (known is null && missing.Count > 0 && !staysOnOne)
         {
             _missing = $"servers: {store.Id}: a user may be on several servers at a time, until these proxies take part: {string.Join(", ", missing)}";
             if (scene.Age >= MissingWait)
@@ -156,7 +160,8 @@ internal sealed class PlaceCoordinator(
             scene = scene with { Members = scene.Members.Concat(missing.Select(node => KeyValuePair.Create(node, 0L))).ToDictionary(StringComparer.Ordinal) };
         }
 
-        _missing = null;
+        _missing = known is not null && known.Table.Spread != store.Spread && older.Count > 0
+            ? $"servers: {store.Id}: the new spread waits until these proxies are upgraded: {string.Join(", ", older)}" : null;
         var step = PlaceMachine.Next(scene);
         switch (step.Kind)
         {
@@ -167,6 +172,11 @@ internal sealed class PlaceCoordinator(
                 foreach (var server in step.Servers!)
                 {
                     Run(server.State == ServerState.Leaving ? ("fence", store.Id, server.Name, server.Fence) : ("lift", store.Id, server.Name, server.Lift), cancellationToken);
+                }
+
+                foreach (var call in step.Calls)
+                {
+                    _programs.Start(store.Id, call, _signal.Set, cancellationToken);
                 }
 
                 break;
@@ -214,10 +224,12 @@ internal sealed class PlaceCoordinator(
         return new PlaceScene(
             member.Node, time.GetUtcNow(), table,
             store.Candidates.Where(candidate => candidate.Server.Length > 0).GroupBy(candidate => candidate.Server, StringComparer.Ordinal)
-                .ToDictionary(group => group.Key, group => new ListedServer(group.First().Weight, group.First().IsOut), StringComparer.Ordinal),
+                .Select(group => group.First())
+                .ToDictionary(server => server.Server, server => new ListedServer(server.Weight, server.IsOut, server.IsStandby), StringComparer.Ordinal),
             new Dictionary<string, long>(), new Dictionary<string, string>())
         {
             FirstServer = store.FirstServer,
+            Spread = store.Spread,
             HasFence = fence.Exists,
             Fenced = Done("fence", store.Id),
             Lifted = Done("lift", store.Id),
@@ -331,18 +343,6 @@ internal sealed class PlaceCoordinator(
 
         // Use the new table at once. Do not wait until the watch reads it back from Consul.
         book.Wrote(store, step.Table, index.Value);
-    }
-
-    private static long EpochOf(KvPair pair, string store)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize(pair.Value, RoutingJson.Default.MemberDocument)?.Epochs?.GetValueOrDefault(store) ?? 0;
-        }
-        catch (JsonException)
-        {
-            return 0;
-        }
     }
 
     // Remembers when a table last changed, and when its next change became due.

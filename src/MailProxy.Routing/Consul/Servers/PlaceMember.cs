@@ -89,21 +89,11 @@ internal sealed class PlaceMember(IConsulClient consul, ConsulKeys keys, string 
             index = now.ModifyIndex;
         }
 
-        var value = JsonSerializer.SerializeToUtf8Bytes(new MemberDocument { Since = _since, Epochs = epochs }, RoutingJson.Default.MemberDocument);
+        var document = new MemberDocument { Since = _since, Epochs = epochs, KnowsSpreads = true };
+        var value = JsonSerializer.SerializeToUtf8Bytes(document, RoutingJson.Default.MemberDocument);
         _unanswered = value;
         Volatile.Write(ref _index, await KvCas.WriteAsync(consul, keys.Member(node), value, index, cancellationToken) ?? 0);
         _unanswered = null;
         return IsMember;
     }
-}
-
-/// <summary>
-/// The JSON value of the Consul key <c>mailproxy/members/NODE</c>. The proxy writes this key before it serves users of stores with several servers.
-/// </summary>
-internal sealed record MemberDocument
-{
-    public DateTimeOffset Since { get; init; }
-
-    /// <summary>For each store: the table version (epoch) that the proxy has confirmed.</summary>
-    public IReadOnlyDictionary<string, long>? Epochs { get; init; }
 }

@@ -39,6 +39,7 @@ public sealed class ServerAdmin
                     .Order(StringComparer.Ordinal)])
             {
                 Lost = [.. members.Keys.Except(live).Order(StringComparer.Ordinal)],
+                Spread = table?.Spread ?? group.Max(instance => instance.Spread),
                 IsOutdated = members.Values.Any(epochs => epochs.GetValueOrDefault(group.Key) > (table?.Epoch ?? 0)),
             };
         }
@@ -50,43 +51,52 @@ public sealed class ServerAdmin
     /// <remarks>The end of the draining also ends the server's rest (<see cref="ServerRest"/>).</remarks>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     /// <exception cref="InvalidOperationException">The store does not keep each user on one server, or has no server with this name.</exception>
-    public async Task SetDrainedAsync(string store, string server, bool isDrained, CancellationToken cancellationToken)
-    {
-        while (true)
+    public Task SetDrainedAsync(string store, string server, bool isDrained, CancellationToken cancellationToken) => ChangeAsync(
+        store, server,
+        (table, known) =>
         {
-            var pair = (await _consul.Kv.GetAsync(_keys.Table(store), new ConsulQuery(Consistent: true), cancellationToken)).Value
-                ?? throw new InvalidOperationException($"The proxies do not keep the users of {store} on one server each yet.");
-            if (!PlaceTableFormat.TryRead(pair.Value, out var table, out var problem))
-            {
-                throw new InvalidOperationException($"Consul key {pair.Key} cannot be read: {problem}.");
-            }
-
-            if (table.IndexOf(server) is var index && index == PlaceTable.None)
+            if (isDrained && table.Serving is not null)
             {
                 throw new InvalidOperationException(
-                    $"{store} has no server '{server}'. It has: {string.Join(", ", table.Servers.Select(known => known.Name))}.");
+                    $"{store} has a standby, so one server has all users. To give them to another: mailproxy servers switch {store} SERVER. "
+                    + "If the serving one has failed, add --force.");
             }
 
-            if (table.Servers[index].IsDrained == isDrained && (isDrained || table.Servers[index].Rest is not { Minutes: > 0 }))
+            return isDrained ? known with { IsDrained = true } : WithoutRest(known) with { IsDrained = false };
+        },
+        cancellationToken);
+
+    /// <summary>Says that a server of a store with a standby has all mail, so that it may take over.</summary>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    /// <exception cref="InvalidOperationException">The store has no standby, or no server with this name.</exception>
+    public Task SetCaughtUpAsync(string store, string server, CancellationToken cancellationToken) => ChangeAsync(
+        store, server,
+        (table, known) =>
+        {
+            RequireStandby(store, table);
+            return known.IsBehind ? WithoutRest(known) with { IsBehind = false, Why = "" } : known;
+        },
+        cancellationToken);
+
+    /// <summary>Has the proxies give all users of a store to its standby. For the serving server, a forced order ends the wait for its promotion.</summary>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    /// <exception cref="InvalidOperationException">The store has no standby or no such server, or another switch is under way.</exception>
+    public Task OrderSwitchAsync(string store, string server, SwitchOrder order, CancellationToken cancellationToken) => ChangeAsync(
+        store, server,
+        (table, known) =>
+        {
+            RequireStandby(store, table);
+            if (table.Servers.FirstOrDefault(other => other != known && other.Switch != SwitchOrder.None) is { } wanted)
             {
-                return;
+                throw new InvalidOperationException($"The users of {store} are being given to {wanted.Name}. Wait until that has ended.");
             }
 
-            // The field By names the proxy that last wrote the table. That proxy is the first to act on a change. By is kept here, so that the same proxy
-            // carries out this change.
-            var change = new PlaceChange(table, table.By);
-            change.Servers[index] = change.Servers[index] with { IsDrained = isDrained };
-            if (!isDrained && change.Servers[index].Rest is not null)
-            {
-                change.Servers[index] = change.Servers[index] with { Rest = new ServerRest(change.Servers[index].Since, 0) };
-            }
-
-            if (await KvCas.WriteAsync(_consul, _keys.Table(store), PlaceTableFormat.Write(change.Done()), pair.ModifyIndex, cancellationToken) is not null)
-            {
-                return;
-            }
-        }
-    }
+            var isForced = order == SwitchOrder.Forced;
+            return known == table.Serving
+                ? known with { Promote = isForced ? 0 : known.Promote }
+                : WithoutRest(known) with { Switch = order, IsBehind = known.IsBehind && !isForced };
+        },
+        cancellationToken);
 
     /// <summary>Lists the proxies whose confirmation is needed before users can move to another server. The value is true if the proxy is running.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
@@ -122,17 +132,58 @@ public sealed class ServerAdmin
         (await _consul.Kv.ListAsync(_keys.Members, new ConsulQuery(Consistent: true), cancellationToken)).Value
             .ToDictionary(pair => pair.Key[_keys.Members.Length..], EpochsOf, StringComparer.Ordinal);
 
-    private static IReadOnlyDictionary<string, long> EpochsOf(KvPair pair)
+    private static IReadOnlyDictionary<string, long> EpochsOf(KvPair pair) => MemberDocument.Read(pair).Epochs ?? new Dictionary<string, long>();
+
+    private static PlaceServer WithoutRest(PlaceServer server) =>
+        server.Rest is { Minutes: > 0 } ? server with { Rest = new ServerRest(server.Since, 0) } : server;
+
+    private static void RequireStandby(string store, PlaceTable table)
     {
-        try
+        if (table.Serving is null)
         {
-            return JsonSerializer.Deserialize(pair.Value, RoutingJson.Default.MemberDocument)?.Epochs ?? new Dictionary<string, long>();
-        }
-        catch (JsonException)
-        {
-            return new Dictionary<string, long>();
+            throw new InvalidOperationException($"{store} has no standby: its servers share their mailboxes. See 'mailproxy servers drain'.");
         }
     }
+
+    private async Task ChangeAsync(string store, string server, Func<PlaceTable, PlaceServer, PlaceServer> changeOf, CancellationToken stop)
+    {
+        while (true)
+        {
+            var pair = (await _consul.Kv.GetAsync(_keys.Table(store), new ConsulQuery(Consistent: true), stop)).Value
+                ?? throw new InvalidOperationException($"The proxies do not keep the users of {store} on one server each yet.");
+            if (!PlaceTableFormat.TryRead(pair.Value, out var table, out var problem))
+            {
+                throw new InvalidOperationException($"Consul key {pair.Key} cannot be read: {problem}.");
+            }
+
+            if (table.IndexOf(server) is var index && index == PlaceTable.None)
+            {
+                throw new InvalidOperationException(
+                    $"{store} has no server '{server}'. It has: {string.Join(", ", table.Servers.Select(known => known.Name))}.");
+            }
+
+            // The field By names the proxy that last wrote the table. That proxy is the first to act on a change. By is kept here, so that the same proxy
+            // carries out this change.
+            var change = new PlaceChange(table, table.By);
+            change.Servers[index] = changeOf(table, table.Servers[index]);
+            if (change.Servers[index] == table.Servers[index]
+                || await KvCas.WriteAsync(_consul, _keys.Table(store), PlaceTableFormat.Write(change.Done()), pair.ModifyIndex, stop) is not null)
+            {
+                return;
+            }
+        }
+    }
+
+    private static string StateOf(PlaceServer server, PlaceTable table) => server switch
+    {
+        { Switch: not SwitchOrder.None } => "switching",
+        { IsDrained: true, State: ServerState.Up or ServerState.Closing } => "draining",
+        { IsDrained: true, State: ServerState.Gone, Fence: 0 } => "drained",
+        { State: ServerState.Up, Promote: > 0 } => "promoting",
+        { State: ServerState.Up, IsBehind: true } => "behind",
+        { State: ServerState.Up } when table.Serving is { } serving && serving != server => "standby",
+        _ => server.State.ToString().ToLowerInvariant(),
+    };
 
     private static IEnumerable<ServerLook> Servers(PlaceTable? table, IReadOnlyList<StoreInstance> listed)
     {
@@ -140,19 +191,17 @@ public sealed class ServerAdmin
         foreach (var (index, server) in (table?.Servers ?? []).Index())
         {
             var instance = listed.FirstOrDefault(instance => instance.Node == server.Name);
-            var state = (server.IsDrained, server.State) switch
-            {
-                (true, ServerState.Up or ServerState.Closing) => "draining",
-                (true, ServerState.Gone) when server.Fence == 0 => "drained",
-                _ => server.State.ToString().ToLowerInvariant(),
-            };
             var why = server.Why.Length > 0 ? server.Why : instance?.Detail ?? "not listed in Consul";
             if (server is { State: ServerState.Gone, IsDrained: false, Rest: { Minutes: > 0 } rest })
             {
                 why += string.Create(CultureInfo.InvariantCulture, $"; it is tried again at {rest.Until.UtcDateTime:u}, or after 'mailproxy servers online'");
             }
 
-            yield return new ServerLook(server.Name, instance?.Address, instance?.Weight ?? 0, state, server.Since, why, counts[index]);
+            yield return new ServerLook(server.Name, instance?.Address, instance?.Weight ?? 0, StateOf(server, table!), server.Since, why, counts[index])
+            {
+                IsBehind = server.IsBehind,
+                IsWaiting = server.Switch != SwitchOrder.None || server.Promote > 0,
+            };
         }
 
         foreach (var instance in listed.Where(instance => table is null || table.IndexOf(instance.Node) == PlaceTable.None))
@@ -177,6 +226,8 @@ public sealed record ServerListing(
     /// </summary>
     public IReadOnlyList<string> Lost { get; init; } = [];
 
+    public ServerSpread Spread { get; init; }
+
     /// <summary>True if the proxies know a newer table than Consul has, because Consul was restored from a backup.</summary>
     public bool IsOutdated { get; init; }
 }
@@ -184,8 +235,15 @@ public sealed record ServerListing(
 /// <param name="Name">The name of the server's node in Consul.</param>
 /// <param name="Address">The server's address, or null if Consul does not list the server.</param>
 /// <param name="State">The state: <c>up</c>, <c>draining</c>, <c>drained</c>, <c>leaving</c>, <c>gone</c>, <c>returning</c>, <c>closing</c>, <c>new</c> or
-/// <c>out</c>.</param>
+/// <c>out</c>. With a standby also <c>standby</c>, <c>behind</c>, <c>switching</c> or <c>promoting</c>.</param>
 /// <param name="Since">The time at which the server got this state, or null if the time is not known.</param>
 /// <param name="Why">The reason for the state, or an empty text.</param>
 /// <param name="Places">The number of places (groups of users) on this server. A store has 4,096 places.</param>
-public sealed record ServerLook(string Name, string? Address, int Weight, string State, DateTimeOffset? Since, string Why, int Places);
+public sealed record ServerLook(string Name, string? Address, int Weight, string State, DateTimeOffset? Since, string Why, int Places)
+{
+    /// <summary>See <see cref="PlaceServer.IsBehind"/>.</summary>
+    public bool IsBehind { get; init; }
+
+    /// <summary>True while a switch to this server, or its promotion, is under way.</summary>
+    public bool IsWaiting { get; init; }
+}

@@ -1,6 +1,6 @@
 namespace MailProxy.Routing.Consul.Servers;
 
-/// <summary>The settings for stores with several servers that share their mailboxes.</summary>
+/// <summary>The settings for stores with several servers.</summary>
 public sealed class ServerOptions
 {
     /// <summary>
@@ -14,6 +14,22 @@ public sealed class ServerOptions
     /// <remarks>The fence command may need to switch a machine off, which takes seconds.</remarks>
     [Range(typeof(TimeSpan), "00:00:01", "00:10:00")]
     public TimeSpan FenceTimeout { get; set; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>
+    /// For a store with a standby: program that ends with exit code 0 if a server has all mail of the serving one. It may copy
+    /// that mail first. It gets three arguments: the store, the server, and the serving server. Empty: an operator says so.
+    /// </summary>
+    public string CatchUp { get; set; } = "";
+
+    /// <summary>
+    /// For a store with a standby: program that makes a server's copy the one in use, before it gets the users. It gets three
+    /// arguments: the store, the server, and a number. Empty: the copy needs no promotion.
+    /// </summary>
+    public string Promote { get; set; } = "";
+
+    /// <summary>Time limit for one call of CatchUp or Promote. In a planned switch, users wait that long at most for CatchUp.</summary>
+    [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
+    public TimeSpan StandbyTimeout { get; set; } = TimeSpan.FromMinutes(2);
 
     /// <summary>
     /// Maximum number of places that move to another server per second. A place is a group of users, and each store has 4096 places. Places move when a server
@@ -30,9 +46,12 @@ public sealed class ServerOptions
             yield return error;
         }
 
-        if (Fence.Length > 0 && !File.Exists(Fence))
+        foreach (var (name, program) in new[] { (nameof(Fence), Fence), (nameof(CatchUp), CatchUp), (nameof(Promote), Promote) })
         {
-            yield return $"{path}:Fence: there is no file '{Fence}'. Name a program, without arguments.";
+            if (program.Length > 0 && !File.Exists(program))
+            {
+                yield return $"{path}:{name}: there is no file '{program}'. Name a program, without arguments.";
+            }
         }
     }
 }

@@ -14,6 +14,9 @@ internal sealed class ServerPlaces : IAsyncDisposable
     // 10 s after its connection breaks (PlaceUse.EndLater).
     private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(11);
 
+    // No login shows that a standby is away, so each proxy tries it this often.
+    private static readonly TimeSpan TryStandbyEvery = TimeSpan.FromSeconds(5);
+
     private readonly BackgroundLoop _loop = new();
     private readonly Signal _needed = new();
     private readonly FeedContext _context;
@@ -37,6 +40,12 @@ internal sealed class ServerPlaces : IAsyncDisposable
     }
 
     public IEnumerable<StoppedTakeover> Stopped => _coordinator?.Stopped ?? [];
+
+    public IEnumerable<StandbyState> Standbys =>
+        from known in _book.Tables
+        let store = _context.Router.View.Services.GetValueOrDefault(known.Key)
+        where store is not null && known.Value.Table.Serving is not null
+        select StandbyState.Of(store, known.Value.Table, _context.Time.GetUtcNow());
 
     public IEnumerable<string> Problems =>
         new[] { _problem, _confirmer?.Problem, _coordinator?.Problem, _book.Problem }.OfType<string>();
@@ -117,11 +126,26 @@ internal sealed class ServerPlaces : IAsyncDisposable
             }
 
             _book.Changed += OnBook;
-            await Task.WhenAll(TakePartAsync(stop), _watch.RunAsync(stop), _coordinator!.RunAsync(stop));
+            await Task.WhenAll(TakePartAsync(stop), _watch.RunAsync(stop), _coordinator!.RunAsync(stop), TryStandbysAsync(stop));
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
             _context.Logger.LogDebug("This node has stopped watching which server has which users");
+        }
+    }
+
+    private async Task TryStandbysAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            await Task.Delay(TryStandbyEvery, _context.Time, stop);
+            foreach (var (store, known) in _book.Tables.Where(table => table.Value.Table.Serving is not null))
+            {
+                foreach (var server in known.Table.Servers)
+                {
+                    Suspect(store, server.Name);
+                }
+            }
         }
     }
 

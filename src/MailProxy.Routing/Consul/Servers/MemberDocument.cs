@@ -1,0 +1,28 @@
+namespace MailProxy.Routing.Consul.Servers;
+
+/// <summary>
+/// The JSON value of the Consul key <c>mailproxy/members/NODE</c>. The proxy writes this key before it serves users of stores with several servers.
+/// </summary>
+internal sealed record MemberDocument
+{
+    public DateTimeOffset Since { get; init; }
+
+    /// <summary>For each store: the table version (epoch) that the proxy has confirmed.</summary>
+    public IReadOnlyDictionary<string, long>? Epochs { get; init; }
+
+    /// <summary>False for proxies that know neither a standby nor the spread by domain.</summary>
+    public bool KnowsSpreads { get; init; }
+
+    /// <summary>A value that cannot be read counts as that of a proxy that has confirmed nothing.</summary>
+    public static MemberDocument Read(KvPair pair)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(pair.Value, RoutingJson.Default.MemberDocument) ?? new();
+        }
+        catch (JsonException)
+        {
+            return new();
+        }
+    }
+}

@@ -1,0 +1,11 @@
+namespace MailProxy.Routing.Consul.Setup;
+
+/// <summary>Like <see cref="ConsulJson"/>, for the requests that only commands send.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNameCaseInsensitive = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(List<AclRight>))]
+[JsonSerializable(typeof(List<AclToken>))]
+[JsonSerializable(typeof(CatalogRegistration))]
+[JsonSerializable(typeof(CatalogRemoval))]
+internal sealed partial class SetupJson : JsonSerializerContext;
