@@ -27,6 +27,14 @@ public sealed record UserMoveState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasOnlyEmptyMailboxes { get; init; }
 
+    /// <summary>The user's quota here. 0 if there is none, and at older stores.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long QuotaOctets { get; init; }
+
+    /// <inheritdoc cref="QuotaOctets"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long QuotaMessages { get; init; }
+
     /// <summary>True if the store serves mail of the user that keeps a move from bringing the user here.</summary>
     [JsonIgnore]
     public bool BlocksArrival => Serving == UserServing.Serving && HasMail && !HasOnlyEmptyMailboxes;

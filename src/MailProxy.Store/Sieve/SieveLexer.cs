@@ -7,6 +7,14 @@ internal sealed class SieveLexer(string script)
     private int _at;
     private int _line = 1;
 
+    /// <summary>The script with LF as its line ends.</summary>
+    public string Text => _text;
+
+    /// <summary>Where the last token begins in <see cref="Text"/>.</summary>
+    public int Start { get; private set; }
+
+    public int End => _at;
+
     private ReadOnlySpan<char> Rest => _text.AsSpan(_at);
 
     public static bool IsIdentifier(string text) => text.Length > 0 && !char.IsAsciiDigit(text[0]) && text.All(IsNameCharacter);
@@ -15,6 +23,7 @@ internal sealed class SieveLexer(string script)
     {
         SkipBlanks();
         var line = _line;
+        Start = _at;
         if (Rest.IsEmpty)
         {
             return new(SieveWordKind.End, line, [""]);

@@ -42,6 +42,10 @@ internal sealed class SieveMessage(string sender, long size, Func<Stream> open)
     public IEnumerable<string> Addresses(string name) => Fields(name).SelectMany(field => AddressListReader.Read(field.Unfolded))
         .Where(address => address is { Host: not null, Mailbox.Length: > 0 }).Select(TextOf);
 
+    /// <summary>The same, with each domain in its own letters, as in a user's addresses.</summary>
+    public IEnumerable<string> AddressesInUnicode(string name) => Addresses(name)
+        .Select(text => text.Contains("xn--", StringComparison.OrdinalIgnoreCase) ? SieveAddress.TryRead(text)?.Address ?? text : text);
+
     /// <summary>Returns the decoded texts of the parts that have one of these types (RFC 5173 5.2). The last result is kept for the next test.</summary>
     /// <param name="types">Null for the transform <c>:text</c>, which sees HTML both with and without its markup.</param>
     /// <param name="spend">Is told the number of octets that are about to be decoded.</param>
@@ -73,12 +77,9 @@ internal sealed class SieveMessage(string sender, long size, Func<Stream> open)
         _ => [bodies.Of(part)],
     };
 
-    // Scripts write a domain with its own letters, not in the form "xn--".
-    private static string TextOf(HeaderAddress address)
-    {
-        var text = MimeCharsets.Decode(Encoding.Latin1.GetBytes(address.Host is "" ? address.Mailbox! : $"{address.Mailbox}@{address.Host}"), null);
-        return address.Host!.Contains("xn--", StringComparison.OrdinalIgnoreCase) ? SieveAddress.TryRead(text)?.Address ?? text : text;
-    }
+    // As in Dovecot, a domain in the form "xn--" stays so.
+    private static string TextOf(HeaderAddress address) =>
+        MimeCharsets.Decode(Encoding.Latin1.GetBytes(address.Host is "" ? address.Mailbox! : $"{address.Mailbox}@{address.Host}"), null);
 
     private IEnumerable<HeaderField> Fields(string name) =>
         Start.Header.IsCutAt(name) ? throw new CutViewException($"the field {SieveException.Show(name)}") : Lookup[name];

@@ -18,7 +18,7 @@ internal static class VacationReply
     /// </summary>
     public static string AddressFor(SieveMessage message, string user, string original) =>
         !message.IsHeaderCut && SieveAddress.TryRead(original)?.Address is { } address
-        && RecipientFields.SelectMany(message.Addresses).Contains(address, StringComparer.OrdinalIgnoreCase) ? address : user;
+        && RecipientFields.SelectMany(message.AddressesInUnicode).Contains(address, StringComparer.OrdinalIgnoreCase) ? address : user;
 
     /// <summary>Returns the reason why a message must not get a vacation reply. Returns null if a reply is allowed (RFC 5230 4.5, 4.6).</summary>
     public static string? FindObstacle(Vacation vacation, SieveMessage message, params string[] ownAddresses)
@@ -31,7 +31,7 @@ internal static class VacationReply
             : IsProgram(sender[..sender.LastIndexOf('@')]) || Words("Auto-Submitted").Any(word => word != "no") ? "it is from a program"
             : ListFields.Any(name => message.Values(name).Any()) || Words("Precedence").Any(word => word is "bulk" or "list" or "junk") ? "it is from a list"
             : message.Values("X-Auto-Response-Suppress").SelectMany(Split).Any(word => word is "all" or "oof") ? "its sender wants no reply"
-            : !RecipientFields.SelectMany(message.Addresses).Any(own.Contains) ? "it does not name the user as a recipient"
+            : !RecipientFields.SelectMany(message.AddressesInUnicode).Any(own.Contains) ? "it does not name the user as a recipient"
             : null;
 
         IEnumerable<string> Words(string name) => message.Values(name).Select(value => Split(value).FirstOrDefault(""));

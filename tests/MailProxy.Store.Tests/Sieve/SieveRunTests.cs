@@ -97,7 +97,9 @@ public sealed class SieveRunTests
     }
 
     [Theory]
-    [InlineData("From: a@xn--mnchen-3ya.example\n\n", "address :domain 'from' 'münchen.example'")]
+    [InlineData("From: a@xn--mnchen-3ya.example\n\n", "address :domain 'from' 'xn--mnchen-3ya.example'")]
+    [InlineData("From: a@xn--mnchen-3ya.example\n\n", "not address 'from' 'a@münchen.example'")]
+    [InlineData("From: a@münchen.example\n\n", "address :domain 'from' 'münchen.example'")]
     [InlineData("From: Jörg <jörg@example.org>\n\n", "address :localpart 'from' 'jörg'")]
     [InlineData("From: \"unclosed <a@example.org>\n\n", "address 'from' 'a@example.org'")]
     [InlineData("Subject: Invoice\n\t42\tb\n\n", "header :is 'subject' 'Invoice 42\tb'")]

@@ -27,7 +27,13 @@ internal sealed class EngineMoves(StoreParts parts)
             record.Fence?.To,
             record.Stage is { } stage ? new(stage.Move, stage.From, stage.Hold, stage.HasGaps) : null,
             record.Activated);
-        return state with { HasOnlyEmptyMailboxes = hasMailboxes && Holdings.IsEmpty(user) };
+        var quota = parts.Quotas.LimitOf(user);
+        return state with
+        {
+            HasOnlyEmptyMailboxes = hasMailboxes && Holdings.IsEmpty(user),
+            QuotaMessages = quota.Messages,
+            QuotaOctets = quota.Octets,
+        };
     }
 
     /// <summary>Begins or renews a hold, during which the user's mail does not change. The caller must end the user's sessions.</summary>

@@ -63,7 +63,7 @@ internal sealed class Quotas(StoreParts parts)
         }
     }
 
-    private Usage LimitOf(string user) =>
+    public Usage LimitOf(string user) =>
         _rules.Count > 0 && (_rules.TryGetValue(user, out var limit) || _rules.TryGetValue(user[Math.Max(0, user.LastIndexOf('@'))..], out limit))
             ? limit : new(_options.Messages, _options.Octets);
 
