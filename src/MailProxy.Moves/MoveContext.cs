@@ -25,13 +25,16 @@ internal sealed class MoveContext(
     /// <summary>The routes of the proxy that runs the command, which spare loading them. Null in a terminal.</summary>
     public RoutingService? ProxyRoutes { get; init; }
 
+    /// <summary>True if the stores check the passwords of some users.</summary>
+    public bool AsksStores { get; init; }
+
     public TimeProvider Time => time;
 
     public MoveLedger Moves { get; } = new(consul, time);
 
     public RouteLedgers Routes { get; } = new(consul, time);
 
-    public StoreApiClients Clients { get; } = new(stores.ClientCertificate, stores.Authorities, stores.Network);
+    public StoreApiClients Clients { get; } = new(stores);
 
     public CopyTools Copying => stores.Copying;
 
@@ -121,12 +124,17 @@ internal sealed class MoveContext(
         ? node
         : throw new MoveException($"{store} is draining, so it takes no users. Set it online first: mailproxy stores online {store}. Nothing was changed.");
 
-    /// <exception cref="MoveException">The operator has drained the server, so it takes no users.</exception>
+    /// <exception cref="MoveException">The server is drained, or the store keeps users together.</exception>
     public async Task RequireUndrainedAsync(string store, string server, CancellationToken stop)
     {
         using var cluster = new ClusterAdmin(consul, time);
-        var servers = (await cluster.Servers.ListAsync(stop)).Where(listing => listing.Store == store).SelectMany(listing => listing.Servers);
-        if (servers.FirstOrDefault(known => known.Name == server) is { State: "draining" or "drained" } found)
+        var listing = (await cluster.Servers.ListAsync(stop)).FirstOrDefault(one => one.Store == store);
+        if (listing is { Spread: not MailProxy.Routing.Places.ServerSpread.One })
+        {
+            throw new MoveException($"{store} has the spread {listing.Spread.ToString().ToLowerInvariant()}, so no single user can have another server.");
+        }
+
+        if (listing?.Servers.FirstOrDefault(known => known.Name == server) is { State: "draining" or "drained" } found)
         {
             throw new MoveException($"{server} is {found.State} and takes no users. Run 'mailproxy servers online {store} {server}' first.");
         }
@@ -168,6 +176,9 @@ internal sealed record StoreReach(X509Certificate2? ClientCertificate, X509Certi
 {
     /// <summary>Carries the requests to the move API and to doveadm. Null for HTTPS over TCP.</summary>
     public HttpMessageHandler? Network { get; init; }
+
+    /// <summary>The stores whose certificates are verified in their own way, by id.</summary>
+    public IReadOnlyDictionary<string, StoreTrust>? OwnTrust { get; init; }
 
     public DeletingSettings Deleting { get; init; } = new("", TimeSpan.FromSeconds(90));
 }

@@ -16,6 +16,9 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
 
     public PullTurns? Turns { get; init; }
 
+    /// <summary>Lends the move's turn to another until a task ends, or null.</summary>
+    public Func<Task, Task>? LendTurn { get; init; }
+
     /// <summary>Deletes the old copy. A move with <see cref="MoveRecord.Purge"/> needs it.</summary>
     public Func<MoveRecord, CancellationToken, Task<PurgeResult>>? Purge { get; init; }
 
@@ -188,10 +191,10 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
                 await InTurnAsync(isLast: false, () => CopyAheadAsync(cancellationToken), cancellationToken);
                 break;
             case MoveAction.CallProxies:
-                await CallProxiesAsync(cancellationToken);
+                await WaitAsync(CallProxiesAsync(cancellationToken));
                 break;
             case MoveAction.AwaitProxies:
-                await AwaitProxiesAsync(cancellationToken);
+                await WaitAsync(AwaitProxiesAsync(cancellationToken));
                 break;
             case MoveAction.HoldSource:
                 await stores.HoldSourceAsync(move, times.Lease, cancellationToken);
@@ -243,12 +246,14 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         {
             var began = time.GetTimestamp();
             await CopyAsync(isLast: false, cancellationToken);
-            if (time.GetElapsedTime(began) < times.ShortCopy)
+            if (stores.IsCaughtUp || time.GetElapsedTime(began) < times.ShortCopy)
             {
                 return;
             }
         }
     }
+
+    private Task WaitAsync(Task waiting) => waiting.IsCompleted || LendTurn is null ? waiting : LendTurn(waiting);
 
     private async Task CallProxiesAsync(CancellationToken cancellationToken)
     {

@@ -5,4 +5,7 @@ internal sealed class MoveException(string message, Exception? inner = null) : E
 {
     /// <summary>True if the stores contradict the move's record, so that the usual advice to resume it would be wrong.</summary>
     public bool IsAboutStaleRecord { get; init; }
+
+    /// <summary>One of <see cref="MoveCauses"/>, or null.</summary>
+    public string? Cause { get; init; } = (inner as MoveException)?.Cause;
 }

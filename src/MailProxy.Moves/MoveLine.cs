@@ -23,7 +23,13 @@ public sealed record MoveDiscarded(bool Done, string User, string Store, IReadOn
 
 /// <summary>What the move of one user is going to do. The sizes are null if the old store does not tell them.</summary>
 /// <param name="Notes">What will not be kept, and what the user will notice.</param>
-public sealed record MovePreview(string User, string From, string To, long? Messages, long? Octets, IReadOnlyList<string> Notes) : MoveLine;
+public sealed record MovePreview(string User, string From, string To, long? Messages, long? Octets, IReadOnlyList<string> Notes) : MoveLine
+{
+    /// <summary>The notes with their causes.</summary>
+    internal IReadOnlyList<MoveNote> Findings { get; init; } = [];
+
+    internal MovePreview With(MoveNote note) => this with { Notes = [.. Notes, note.Text], Findings = [.. Findings, note] };
+}
 
 /// <summary>How far the move of a user is. The other fields are null unless <paramref name="Moving"/> is true.</summary>
 public sealed record MoveStatus(
@@ -37,7 +43,14 @@ public sealed record BulkMovePlan(
 {
     /// <summary>In a dry run: what will not be kept, and what users will notice. Null if there is nothing to say.</summary>
     public IReadOnlyList<string>? Notes { get; init; }
+
+    /// <summary>In a dry run that has looked at each user: what it has found, by cause. Otherwise null.</summary>
+    public IReadOnlyList<BulkMoveCause>? Causes { get; init; }
 }
+
+/// <param name="Blocks">True if these users cannot be moved.</param>
+/// <param name="Example">What the dry run says of the first of them.</param>
+public sealed record BulkMoveCause(string Cause, bool Blocks, IReadOnlyList<string> Users, string Example);
 
 public sealed record BulkMoveTarget(string Store, int Users, long Octets, int Slots, string Ranges);
 

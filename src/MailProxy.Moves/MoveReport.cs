@@ -40,11 +40,14 @@ internal sealed class MoveReport(MoveOutput output) : CommandReport(output)
     public void End(string user, string from, string to, MoveResult result)
     {
         var isMoved = result.Outcome == MoveOutcome.Moved;
+
+        // A job's record keeps only these last words.
+        var why = result.Reason.Length > 0 ? $" The cause: {result.Reason.TrimEnd('.')}." : "";
         Tell(
             isMoved
                 ? string.Create(CultureInfo.InvariantCulture, $"{user} lives at {to} now; logins waited for {result.Held.TotalSeconds:0.0} s.")
-                : result.IsCopyLeft ? $"{user} still lives at {from}. Mail that was copied to {to} was not deleted there."
-                : $"{user} still lives at {from}; nothing is left of the move.",
+                : result.IsCopyLeft ? $"{user} still lives at {from}. Mail that was copied to {to} was not deleted there.{why}"
+                : $"{user} still lives at {from}; nothing is left of the move.{why}",
             new MoveEnd(
                 isMoved, user, isMoved ? to : from, result.Reason.Length > 0 ? result.Reason : null, Math.Round(result.Held.TotalSeconds, 3), _copied.Messages,
                 _copied.Octets));

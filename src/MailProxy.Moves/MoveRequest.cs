@@ -27,4 +27,7 @@ internal sealed record MoveSettings(string? Via, bool Purge, TimeSpan Hold, stri
 
     /// <summary>In a bulk move between reference stores: the new store's turns to copy. Otherwise null.</summary>
     public PullTurns? Turns { get; init; }
+
+    /// <summary>In a bulk move: the turns of which this move has one. Otherwise null.</summary>
+    public Bulk.WorkTurns? Work { get; init; }
 }

@@ -26,6 +26,7 @@ internal static class RecordComparison
             try
             {
                 var mover = context.Foreign.MoverFor(context, new(null, false, default), TextWriter.Null);
+                await using var connections = mover as IAsyncDisposable;
                 fault = Sentence(move, await mover.FindDoubtAsync(move, stop));
             }
             catch (MoveException exception)

@@ -43,6 +43,8 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
     {
         var move = Describe(user, from, to, settings) with { Pinned = isPinned, Planned = isPlanned };
         var stores = MoverFor(move, settings.Via, settings);
+        await using var connections = stores as IAsyncDisposable;
+        await RequirePasswordAtTargetAsync(move, stop);
         await stores.CheckAsync(move, stop);
         await using var handle = await context.Moves.BeginAsync(move, stop);
         return await DriveAsync(handle, stores, settings, progress, stop);
@@ -50,10 +52,32 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
 
     /// <summary>Says what a move would do.</summary>
     /// <exception cref="MoveException">The move could not begin.</exception>
-    public Task<MovePreview> PreviewAsync(string user, string from, string to, MoveSettings settings, CancellationToken stop)
+    public async Task<MovePreview> PreviewAsync(string user, string from, string to, MoveSettings settings, CancellationToken stop)
     {
         var move = Describe(user, from, to, settings);
-        return MoverFor(move, settings.Via, settings).PreviewAsync(move, stop);
+        var stores = MoverFor(move, settings.Via, settings);
+        await using var connections = stores as IAsyncDisposable;
+        await RequirePasswordAtTargetAsync(move, stop);
+        var preview = await stores.PreviewAsync(move, stop);
+        if (move.Server is null && context.NodeOf(from) is { HasQueue: true })
+        {
+            preview = preview.With(new(
+                MoveCauses.Queue,
+                $"{from} takes mail by SMTP, so its queue can deliver to the old mailbox after the move. "
+                + "Purge only when that queue is empty. 'mailproxy locate --log-in' finds such mail."));
+        }
+
+        if (context.NodeOf(to) is { HasQueue: false } target && !target.Ports.ContainsKey(StoreService.Lmtp))
+        {
+            preview = preview.With(new(MoveCauses.Path, $"{to} registers no port lmtp or smtp, so the proxies would put off all mail for the user."));
+        }
+
+        if (move.Server is null && await IsOfStoreAsync(user, stop))
+        {
+            preview = preview.With(new(MoveCauses.Login, $"The stores check the passwords, and a move copies none. The user needs one at {to}."));
+        }
+
+        return preview;
     }
 
     /// <summary>Takes over a move that an earlier command did not finish.</summary>
@@ -71,6 +95,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
 
         // Undoing a move copies nothing, so the command may then be empty.
         var stores = MoverFor(unfinished, unfinished.Via is null ? null : settings.Via ?? "", settings);
+        await using var connections = stores as IAsyncDisposable;
         await using var handle = await context.Moves.TakeOverAsync(unfinished.Id, context.Operator, stop);
         var wanted = handle.Move with { Undo = handle.Move.Undo || (isAbort && MoveMachine.MayUndo(handle.Move.Step)) };
         void Say(string text) => progress(new(wanted.Step, TimeSpan.Zero, text));
@@ -256,6 +281,9 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         var driver = new MoveDriver(handle, stores, new MoveTimes { Hold = settings.Hold }, context.Time, progress)
         {
             Turns = settings.Turns,
+
+            // Between reference stores, the new store's turns limit the work.
+            LendTurn = handle.Move.IsForeign && settings.Work is { } work ? work.LendAsync : null,
             Purge = new UserPurge(context, copierOutput).RunAsync,
         };
         return driver.RunAsync(stop);
@@ -285,6 +313,22 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         return move.Step == MoveStep.Finishing ? route.Store == move.To : move.Undo && route.Store == move.From;
     }
 
+    private async Task<bool> IsOfStoreAsync(string user, CancellationToken stop) =>
+        context.AsksStores && await context.RereadAsync(user, stop) is { IsOfStore: true };
+
+    private async Task RequirePasswordAtTargetAsync(MoveRecord move, CancellationToken stop)
+    {
+        if (move is { Via: null, Server: null, ToKind: StoreKind.Reference } && await IsOfStoreAsync(move.User, stop))
+        {
+            throw new MoveException(
+                $"{move.User} could not log in at {move.To}: the stores check this user's password, and a reference store has none. "
+                + "Add the user to a directory first.")
+            {
+                Cause = MoveCauses.Login,
+            };
+        }
+    }
+
     private MoveRecord Describe(string user, string from, string to, MoveSettings settings)
     {
         var isBuiltIn = settings is { Via: null, Server: null };
@@ -301,7 +345,6 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
     private IStoreMover MoverFor(MoveRecord move, string? via, MoveSettings settings) =>
         settings.SkipDamaged && (move.Purge || via is not null)
             ? throw new MoveException("--skip-damaged goes neither with --via, nor with --purge, which would delete what is left of the damaged messages.")
-        : settings.SkipDamaged && move.IsForeign ? throw new MoveException("--skip-damaged works only between two reference stores.")
         : move.Server is not null ? new NoMover()
         : via is not null ? new CommandMover(via, context, copierOutput)
         : move.IsForeign ? context.Foreign.MoverFor(context, settings, copierOutput)

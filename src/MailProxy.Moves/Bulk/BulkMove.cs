@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using MailProxy.Moves.Pins;
 using MailProxy.Moves.Room;
 
@@ -9,6 +8,9 @@ internal sealed class BulkMove : IAsyncDisposable
 {
     // Slots (groups of users) are moved in batches. A batch has at most this many users, because each of these users needs a pin (a per-user route in Consul).
     private const int BatchUsers = 500;
+
+    // A dry run prints a line after so many users.
+    private const int ProgressUsers = 100;
 
     private readonly MoveContext _context;
     private readonly BulkMoveRequest _request;
@@ -60,17 +62,7 @@ internal sealed class BulkMove : IAsyncDisposable
 
         var previewed = users.Where(
             user => _request.Kind == BulkMoveRequestKind.DryRun && user.UnfinishedMove is null && foreign.Contains((user.From, user.To)));
-        var found = new ConcurrentBag<(string User, string Note)>();
-        var parallel = new ParallelOptions { MaxDegreeOfParallelism = _request.Parallel, CancellationToken = stop };
-        await Parallel.ForEachAsync(previewed, parallel, async (user, cancel) =>
-        {
-            foreach (var note in await NotesAsync(user, cancel))
-            {
-                found.Add((user.User, note));
-            }
-        });
-        var alike = found.GroupBy(one => one.Note, one => one.User).Select(same => $"{(same.Count() == 1 ? same.First() : $"{same.Count()} users")}: {same.Key}");
-        plan.Show(_report, _request.Rate, [.. notes, .. alike.Order(StringComparer.Ordinal)]);
+        plan.Show(_report, _request.Rate, notes, await LookAtAsync([.. previewed], stop));
     }
 
     /// <summary>Writes the plan to Consul and locks it against other commands.</summary>
@@ -172,16 +164,29 @@ internal sealed class BulkMove : IAsyncDisposable
         return true;
     }
 
-    private async Task<IReadOnlyList<string>> NotesAsync(Relocation user, CancellationToken stop)
+    private async Task<DryRunFindings> LookAtAsync(List<Relocation> users, CancellationToken stop)
     {
-        try
+        var findings = new DryRunFindings();
+        var move = new UserMove(_context, TextWriter.Null);
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = _request.Parallel, CancellationToken = stop };
+        var done = 0;
+        await Parallel.ForEachAsync(users, parallel, async (user, cancel) =>
         {
-            return (await new UserMove(_context, TextWriter.Null).PreviewAsync(user.User, user.From, user.To, _request.Settings, stop)).Notes;
-        }
-        catch (MoveException exception)
-        {
-            return [$"cannot be moved: {exception.Message}"];
-        }
+            try
+            {
+                findings.Add(await move.PreviewAsync(user.User, user.From, user.To, _request.Settings, cancel));
+            }
+            catch (MoveException exception)
+            {
+                findings.Add(user.User, exception);
+            }
+
+            if (Interlocked.Increment(ref done) is var count && count % ProgressUsers == 0)
+            {
+                _report.Say($"{count} of {users.Count} users are looked at.");
+            }
+        });
+        return findings;
     }
 
     private async Task<string?> PlanSplitAsync(BulkPlan plan, CancellationToken stop)

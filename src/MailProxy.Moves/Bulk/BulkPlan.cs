@@ -9,6 +9,9 @@ internal sealed record BulkPlan(string Title)
     // Text output lists at most this many of the users who cannot be moved. With --json, the output lists all of these users.
     private const int RefusedLines = 20;
 
+    // The same for what a dry run says of single users.
+    private const int FindingLines = 100;
+
     public IReadOnlyList<SlotMove> Slots { get; init; } = [];
 
     public int SlotCount { get; init; }
@@ -36,7 +39,7 @@ internal sealed record BulkPlan(string Title)
         return [.. Interrupted, .. SlotResidents.Select(resident => resident.MoveWithSlot(targets, SlotCount)).OfType<Relocation>(), .. Others];
     }
 
-    public void Show(BulkMoveReport report, int rate, IReadOnlyList<string> notes)
+    public void Show(BulkMoveReport report, int rate, IReadOnlyList<string> remarks, DryRunFindings findings)
     {
         var users = Users();
         var stores = Slots.Select(move => move.To).Concat(users.Select(user => user.To)).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)
@@ -64,7 +67,18 @@ internal sealed record BulkPlan(string Title)
             lines.Add($"  and {Refused.Count - RefusedLines} more, which --json lists");
         }
 
-        lines.AddRange(notes.Select(note => $"  {note}"));
+        List<string> notes = [.. remarks, .. findings.Notes()];
+        lines.AddRange(notes.Take(FindingLines).Select(note => $"  {note}"));
+        if (notes.Count > FindingLines)
+        {
+            lines.Add($"  and {notes.Count - FindingLines} more, which --json lists");
+        }
+
+        if (findings.Users > 0)
+        {
+            lines.AddRange(findings.Summary());
+        }
+
         report.Tell(string.Join('\n', lines), new BulkMovePlan(
             Title, users.Count, users.Sum(user => user.Messages), users.Sum(user => user.Octets), Slots.Count, least?.TotalSeconds,
             [
@@ -72,7 +86,7 @@ internal sealed record BulkPlan(string Title)
                     store => new BulkMoveTarget(store.Store, store.Users.Count, store.Users.Sum(user => user.Octets), store.Slots.Count, Ranges(store.Slots))),
             ],
             [.. Refused.Select(resident => new UnmovedUser(resident.User, resident.Problem))])
-        { Notes = notes.Count == 0 ? null : notes });
+        { Notes = notes.Count == 0 ? null : notes, Causes = findings.Users == 0 ? null : findings.Causes() });
     }
 
     // Writes slot numbers as ranges, for example "0-99, 200".

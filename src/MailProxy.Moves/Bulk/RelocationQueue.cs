@@ -13,6 +13,7 @@ internal sealed class RelocationQueue(
     private readonly ConcurrentBag<Relocation> _done = [];
     private readonly ConcurrentDictionary<string, (Relocation Move, string Reason)> _failed = new(StringComparer.Ordinal);
     private readonly ConcurrentQueue<string> _bySlot = [];
+    private readonly WorkTurns _work = new(request.Parallel);
     private readonly Pace _pace = new(request.Rate, context.Time);
 
     public IReadOnlyCollection<Relocation> Done => _done;
@@ -32,10 +33,11 @@ internal sealed class RelocationQueue(
         var progress = report.ReportProgressAsync(reporting.Token);
         try
         {
+            // The further moves run only on lent turns. With --parallel 1, there are none.
             await Parallel.ForEachAsync(
                 Interleaved(users),
-                new ParallelOptions { MaxDegreeOfParallelism = request.Parallel, CancellationToken = stop },
-                async (user, cancel) => await WaitAndMoveAsync(user, finish, cancel));
+                new ParallelOptions { MaxDegreeOfParallelism = (2 * request.Parallel) - 1, CancellationToken = stop },
+                async (user, cancel) => await MoveInTurnAsync(user, finish, cancel));
         }
         finally
         {
@@ -87,6 +89,19 @@ internal sealed class RelocationQueue(
         }
     }
 
+    private async Task MoveInTurnAsync(Relocation user, CancellationToken finish, CancellationToken stop)
+    {
+        await _work.TakeAsync(stop);
+        try
+        {
+            await WaitAndMoveAsync(user, finish, stop);
+        }
+        finally
+        {
+            _work.Give();
+        }
+    }
+
     private async Task WaitAndMoveAsync(Relocation user, CancellationToken finish, CancellationToken stop)
     {
         if (!await _pace.NextAsync(finish, stop)
@@ -104,7 +119,7 @@ internal sealed class RelocationQueue(
         {
             if (!finish.IsCancellationRequested)
             {
-                await TryMoveAsync(user, request.Settings with { Turns = turns }, stop);
+                await TryMoveAsync(user, request.Settings with { Turns = turns, Work = _work }, stop);
             }
         }
         finally

@@ -32,6 +32,13 @@ internal sealed class SlotShift(MoveContext context, ResidentList residents)
 
         var targets = moves.ToDictionary(move => move.Slot, move => move.To);
         var givers = moves.Select(move => move.From).OfType<string>().Distinct(StringComparer.Ordinal).ToList();
+        if (givers.Count == 0 && (await context.Routes.Proxies.ListAsync(stop)).Count == 0)
+        {
+            // No proxy runs yet. One that is not listed does no harm either: it knows no store for these slots, and puts their users off.
+            await context.Routes.Slots.ChangeAsync(table => RequireUnchanged(table, slotCount, moves).With(moves, weights), stop);
+            return [];
+        }
+
         var users = new Dictionary<string, Relocation>(StringComparer.Ordinal);
         IEnumerable<Relocation> Add(IEnumerable<Resident> found) =>
             [.. found.Select(resident => resident.MoveWithSlot(targets, slotCount)).OfType<Relocation>().Where(user => users.TryAdd(user.User, user))];

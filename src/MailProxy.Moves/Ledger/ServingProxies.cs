@@ -8,7 +8,7 @@ internal sealed class ServingProxies(RetryingConsul consul)
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Returns each proxy's report, by the name of the proxy's node. The report is null if the proxy's key is missing or not valid.</summary>
-    /// <param name="withFailing">True to list registered proxies even if their check fails.</param>
+    /// <param name="withFailing">True to list registered proxies even if their check fails, unless an operator has forgotten them.</param>
     public async Task<IReadOnlyDictionary<string, ProxyDocument?>> ListAsync(CancellationToken cancellationToken, bool withFailing = false)
     {
         // Keys that no Consul session holds are ignored, because they do not belong to running proxies.
@@ -20,9 +20,15 @@ internal sealed class ServingProxies(RetryingConsul consul)
         // in Consul.
         var services = await consul.RunAsync(
             () => consul.Client.Health.ServiceAsync(ProxyRegistration.ServiceName, default, cancellationToken), cancellationToken);
-        foreach (var instance in services.Value.Where(instance => withFailing || instance.Checks.All(check => check.Status != HealthStatus.Critical)))
+        var known = ProxyRoster.KnownIn(nodes, consul.Keys);
+        foreach (var instance in services.Value)
         {
-            serving.TryAdd(instance.Service.Id, null);
+            var isPassing = instance.Checks.All(check => check.Status != HealthStatus.Critical);
+            var isForgotten = known.GetValueOrDefault(instance.Service.Id)?.IsForgotten == true;
+            if (isPassing || (withFailing && !isForgotten))
+            {
+                serving.TryAdd(instance.Service.Id, null);
+            }
         }
 
         // A proxy may be frozen or cut off from Consul, and still have users' sessions open at a store that has several servers. So a proxy counts as serving

@@ -8,6 +8,9 @@ namespace MailProxy.Moves.Stores;
 /// </summary>
 internal interface IStoreMover
 {
+    /// <summary>True if little mail has come during the latest pass, however long that took.</summary>
+    bool IsCaughtUp => false;
+
     /// <summary>Is called once the command has the move's lock. A mover that deletes mail checks the lock before each deletion.</summary>
     void UseLock(LockCheck requireLock)
     {

@@ -6,11 +6,7 @@ using MailProxy.Moves.OldCopies;
 namespace MailProxy.Moves.Stores;
 
 /// <summary>Sends requests to the stores' move API over HTTPS.</summary>
-/// <param name="certificate">The certificate that MailProxy presents to the stores, or null if the settings name none.</param>
-/// <param name="authorities">The certificate authorities to trust for the stores' certificates, or null to trust the system's list.</param>
-/// <param name="network">Carries the requests, and belongs to the caller. Null for HTTPS over TCP.</param>
-internal sealed class StoreApiClients(
-    X509Certificate2? certificate, X509Certificate2Collection? authorities, HttpMessageHandler? network = null) : IDisposable
+internal sealed class StoreApiClients(StoreReach reach) : IDisposable
 {
     // The timeout for connecting, including the TLS handshake. It is long, because the old store may be slow: overload is a common reason for a move.
     private static readonly TimeSpan Connect = TimeSpan.FromSeconds(15);
@@ -21,7 +17,7 @@ internal sealed class StoreApiClients(
     private static readonly TimeSpan LongPatience = TimeSpan.FromHours(12);
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<(Uri, TimeSpan), HttpClient> _clients = [];
+    private readonly Dictionary<(string, Uri, TimeSpan), HttpClient> _clients = [];
 
     /// <exception cref="MoveException">The store refused, or did not answer.</exception>
     public Task<T> AskAsync<T>(StoreNode node, Func<StoreMoveClient, Task<T>> ask) => AskAsync(node, Patience, ask);
@@ -59,7 +55,7 @@ internal sealed class StoreApiClients(
     public async IAsyncEnumerable<MailItem> ReadAsync(
         StoreNode node, Func<StoreMoveClient, IAsyncEnumerable<MailItem>> read, [EnumeratorCancellation] CancellationToken stop)
     {
-        await using var items = read(new(For(BaseOf(node), Patience))).GetAsyncEnumerator(stop);
+        await using var items = read(new(For(node.Id, BaseOf(node), Patience))).GetAsyncEnumerator(stop);
         while (await AskAsync(node, _ => items.MoveNextAsync().AsTask()))
         {
             yield return items.Current;
@@ -84,13 +80,13 @@ internal sealed class StoreApiClients(
     /// Returns a client without a time limit, and with a new connection for each request: doveadm's process gives up its rights at its first command.
     /// The header "Connection: close" would do the same, but Dovecot 2.3 then withholds some answers.
     /// </summary>
-    public HttpClient ForDoveadm(Uri address) => For(address, Timeout.InfiniteTimeSpan);
+    public HttpClient ForDoveadm(string store, Uri address) => For(store, address, Timeout.InfiniteTimeSpan);
 
     private async Task<T> AskAsync<T>(StoreNode node, TimeSpan patience, Func<StoreMoveClient, Task<T>> ask)
     {
         try
         {
-            return await ask(new StoreMoveClient(For(BaseOf(node), patience)));
+            return await ask(new StoreMoveClient(For(node.Id, BaseOf(node), patience)));
         }
         catch (StoreMoveException exception)
         {
@@ -98,22 +94,22 @@ internal sealed class StoreApiClients(
         }
     }
 
-    private HttpClient For(Uri address, TimeSpan patience)
+    private HttpClient For(string store, Uri address, TimeSpan patience)
     {
         lock (_clients)
         {
-            if (!_clients.TryGetValue((address, patience), out var http))
+            if (!_clients.TryGetValue((store, address, patience), out var http))
             {
-                _clients[(address, patience)] = http = Create(address, patience);
+                _clients[(store, address, patience)] = http = Create(address, patience, reach.OwnTrust?.GetValueOrDefault(store));
             }
 
             return http;
         }
     }
 
-    private HttpClient Create(Uri address, TimeSpan patience)
+    private HttpClient Create(Uri address, TimeSpan patience, StoreTrust? own)
     {
-        if (network is not null)
+        if (reach.Network is { } network)
         {
             return new HttpClient(network, disposeHandler: false) { BaseAddress = address, Timeout = patience };
         }
@@ -127,18 +123,25 @@ internal sealed class StoreApiClients(
             PooledConnectionLifetime = patience == Timeout.InfiniteTimeSpan ? TimeSpan.Zero : Runtime.KeptConnections.GreatestAge,
             SslOptions = new SslClientAuthenticationOptions { TargetHost = address.Host },
         };
-        if (certificate is not null)
+        if (reach.ClientCertificate is { } certificate)
         {
             handler.SslOptions.ClientCertificateContext = Transport.Tls.ChainedCertificate.ContextOf(certificate);
         }
 
-        if (authorities is not null)
+        if ((own?.Authorities ?? reach.Authorities) is { } authorities)
         {
             var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
             policy.CustomTrustStore.AddRange(authorities);
             handler.SslOptions.CertificateChainPolicy = policy;
         }
 
-        return new HttpClient(handler) { BaseAddress = address, Timeout = patience };
+        var http = new HttpClient(handler) { BaseAddress = address, Timeout = patience };
+        if (own?.Name is { } name)
+        {
+            // The handler verifies the certificate for the name in this header.
+            http.DefaultRequestHeaders.Host = new UriBuilder(address) { Host = name }.Uri.Authority;
+        }
+
+        return http;
     }
 }

@@ -162,7 +162,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
 
     /// <param name="hold">The id of the old store's hold, during which the copy was found to be complete.</param>
     public Task FenceAsync(MoveRecord move, string hold, CancellationToken cancellationToken) =>
-        AskAsync(move.From, client => client.FenceAsync(move.User, new FenceRequest(move.Id, hold, FenceTargetOf(Node(move.To))), cancellationToken));
+        AskAsync(move.From, client => client.FenceAsync(move.User, new(move.Id, hold, FenceTargetOf(Node(move.To)), skipsDamaged), cancellationToken));
 
     public async Task UnfenceAsync(MoveRecord move, CancellationToken cancellationToken)
     {

@@ -1,0 +1,28 @@
+namespace MailProxy.Moves;
+
+/// <summary>The codes by which a dry run sums up what it has found. They are values of <c>--json</c>.</summary>
+internal static class MoveCauses
+{
+    public const string Copy = "copy";
+    public const string Damaged = "damaged";
+    public const string Dates = "dates";
+    public const string Login = "login";
+    public const string MailAtTarget = "mail-at-target";
+    public const string Names = "names";
+    public const string NotOwn = "not-own";
+    public const string Other = "other";
+    public const string Path = "path";
+    public const string Plugin = "plugin";
+    public const string Pop3Ids = "pop3-ids";
+    public const string Queue = "queue";
+    public const string Quota = "quota";
+    public const string Rights = "rights";
+    public const string Scripts = "scripts";
+    public const string Separator = "separator";
+    public const string Sharing = "sharing";
+    public const string Size = "size";
+}
+
+/// <summary>Something that a move will not keep, or that the user will notice.</summary>
+/// <param name="Cause">One of <see cref="MoveCauses"/>.</param>
+internal sealed record MoveNote(string Cause, string Text);
