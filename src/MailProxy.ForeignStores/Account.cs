@@ -7,7 +7,9 @@ namespace MailProxy.ForeignStores;
 /// <param name="doveadm">Null if the store has none, or the settings name no password for it.</param>
 internal sealed class Account(StoreLogins logins, StoreNode node, string name, Doveadm? doveadm)
 {
-    private readonly HiddenNamespaces? _hidden = doveadm is null ? null : new(doveadm, name);
+    private HiddenNamespaces? _hidden;
+    private KeptSession<ImapClient>? _imap;
+    private KeptSession<SieveClient>? _sieve;
 
     public Doveadm? Doveadm => doveadm;
 
@@ -17,6 +19,11 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
 
     public ContentReader Contents { get; } = new();
 
+    public HandWrittenScript HandWritten => field ??= new(this);
+
+    /// <summary>The damaged messages that a move leaves behind. No listing shows them.</summary>
+    public IReadOnlyList<DamagedMail> Skipped { get; set; } = [];
+
     public StoreNode Node => node;
 
     public string Name => name;
@@ -25,8 +32,34 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
 
     public bool HasSieve => node.Ports.ContainsKey(StoreService.Sieve);
 
-    public Task<T> ByImapAsync<T>(Func<ImapSession, Task<T>> work, CancellationToken stop) =>
-        UseAsync(MailProtocol.Imap, "IMAP", wire => new ImapSession(new(wire), Kind == StoreKind.Dovecot) { Hidden = _hidden }, work, stop);
+    /// <summary>
+    /// Uses sessions again from now on; end with <see cref="EndSessionsAsync"/>. Only at a Dovecot, because other servers may show
+    /// each session its own UIDs, and a comparison must notice that.
+    /// </summary>
+    public void KeepSessions(TimeProvider time)
+    {
+        if (Kind == StoreKind.Dovecot)
+        {
+            (_imap, _sieve) = (new(time), new(time));
+        }
+    }
+
+    /// <summary>
+    /// Ends the sessions that wait for their next use. Call this before a look for folders that another server has made: Dovecot
+    /// compares its index of folders with the disk only when a process begins.
+    /// </summary>
+    public async ValueTask EndSessionsAsync()
+    {
+        await (_imap?.EndAsync() ?? ValueTask.CompletedTask);
+        await (_sieve?.EndAsync() ?? ValueTask.CompletedTask);
+    }
+
+    public Task<T> ByImapAsync<T>(Func<ImapSession, Task<T>> work, CancellationToken stop)
+    {
+        _hidden ??= Files is null ? null : new(doveadm!, Files, name);
+        Task<T> InSessionAsync(ImapClient imap) => work(new(imap, Kind == StoreKind.Dovecot) { Hidden = _hidden, Skipped = Skipped });
+        return NameErrorsAsync("IMAP", () => UseAsync(MailProtocol.Imap, _imap, wire => new ImapClient(wire), InSessionAsync, stop));
+    }
 
     public Task ByImapAsync(Func<ImapSession, Task> work, CancellationToken stop) => ByImapAsync<bool>(
         async session =>
@@ -36,11 +69,14 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
         },
         stop);
 
-    public Task<T> ByPop3Async<T>(Func<Pop3Client, Task<T>> work, CancellationToken stop) =>
-        UseAsync(MailProtocol.Pop3, "POP3", wire => new Pop3Client(wire), work, stop);
+    public Task<T> ByPop3Async<T>(Func<Pop3Client, Task<T>> work, CancellationToken stop) => NameErrorsAsync("POP3", async () =>
+    {
+        await using var client = new Pop3Client(await logins.LogInAsync(node, MailProtocol.Pop3, name, stop));
+        return await work(client);
+    });
 
     public Task<T> BySieveAsync<T>(Func<SieveClient, Task<T>> work, CancellationToken stop) =>
-        UseAsync(MailProtocol.Sieve, "ManageSieve", wire => new SieveClient(wire), work, stop);
+        NameErrorsAsync("ManageSieve", () => UseAsync(MailProtocol.Sieve, _sieve, wire => new SieveClient(wire), work, stop));
 
     public Task<Mailbox> ReadAsync(CancellationToken stop, bool withMessages = true) => ByImapAsync(session => session.ReadAsync(withMessages, stop), stop);
 
@@ -112,13 +148,28 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
     }
 
     private async Task<T> UseAsync<TClient, T>(
-        MailProtocol protocol, string word, Func<StoreWire, TClient> open, Func<TClient, Task<T>> work, CancellationToken stop)
-        where TClient : IAsyncDisposable
+        MailProtocol protocol, KeptSession<TClient>? kept, Func<StoreWire, TClient> open, Func<TClient, Task<T>> work, CancellationToken stop)
+        where TClient : class, IKeptSession
+    {
+        var client = (kept is null ? null : await kept.TakeAsync(stop)) ?? open(await logins.LogInAsync(node, protocol, name, stop));
+        var isKept = false;
+        try
+        {
+            var result = await work(client);
+            isKept = kept is not null && await kept.TryKeepAsync(client, stop);
+            return result;
+        }
+        finally
+        {
+            await (isKept ? ValueTask.CompletedTask : client.DisposeAsync());
+        }
+    }
+
+    private async Task<T> NameErrorsAsync<T>(string word, Func<Task<T>> work)
     {
         try
         {
-            await using var client = open(await logins.LogInAsync(node, protocol, name, stop));
-            return await work(client);
+            return await work();
         }
         catch (MoveException exception) when (!exception.Data.Contains(nameof(Account)))
         {

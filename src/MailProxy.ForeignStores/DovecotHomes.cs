@@ -112,9 +112,22 @@ internal static class DovecotHomes
         return new(users, isComplete);
     }
 
-    private static async Task<IReadOnlyList<string>?> FoldersAsync(Doveadm doveadm, string path, CancellationToken stop) =>
-        (await doveadm.RunAsync("fsIterDirs", DovecotUsers.InFileSystem($"{path}/"), stop)).Rows is JsonArray rows
-            ? [.. rows.Select(row => $"{row?["path"]}").Where(name => name is not ("lost+found" or ['.', ..]))] : null;
+    // Returns null if the folder cannot be listed, so that no list counts as complete.
+    private static async Task<IReadOnlyList<string>?> FoldersAsync(Doveadm doveadm, string path, CancellationToken stop)
+    {
+        var version = await doveadm.VersionAsync(stop);
+        try
+        {
+            var answer = await doveadm.RunAsync("fsIterDirs", DovecotFiles.InFileSystem(new() { ["path"] = $"{path}/" }, version), stop);
+            var names = (answer.Rows as JsonArray)?.Select(row => $"{row?["path"]}");
+            return names?.Where(name => name is not ("lost+found" or ['.', ..])).ToList();
+        }
+        catch (MoveException) when (version == DovecotVersion.V24)
+        {
+            // Its configuration may name no file system.
+            return null;
+        }
+    }
 
     private sealed record Probe(string Local, string Domain)
     {

@@ -5,12 +5,12 @@ namespace MailProxy.ForeignStores;
 /// <summary>Asks a Dovecot who has mail there, and how much.</summary>
 internal static class DovecotUsers
 {
-    /// <summary>Returns the parameters of a command <c>doveadm fs</c>.</summary>
-    public static JsonObject InFileSystem(JsonNode path) => new() { ["fsDriver"] = "posix", ["fsArgs"] = "", ["path"] = path };
+    /// <summary>With the prefix <c>INBOX.</c>, the mask <c>*</c> misses the INBOX. Its plain name would create one.</summary>
+    public static JsonArray AllFolders() => new("*", "INBOX*");
 
     /// <summary>Returns the parameters of <c>doveadm mailbox status</c> for the sums of all folders.</summary>
     public static JsonObject StatusOf(string user) =>
-        new() { ["user"] = user, ["field"] = new JsonArray("messages", "vsize"), ["totalSum"] = true, ["mailboxMask"] = new JsonArray("*") };
+        new() { ["user"] = user, ["field"] = new JsonArray("messages", "vsize"), ["totalSum"] = true, ["mailboxMask"] = AllFolders() };
 
     /// <summary>
     /// Unites the names of Dovecot's userdb and those of the folders on its disk. Returns null if neither gives a list. The userdb alone proves nothing:
@@ -40,10 +40,14 @@ internal static class DovecotUsers
     }
 
     /// <summary>Counts the messages of each folder that is on the disk. Unlike IMAP, this creates no INBOX. Returns null if it fails.</summary>
-    public static async Task<Dictionary<string, long>?> CountAsync(Doveadm doveadm, string user, CancellationToken stop)
+    public static async Task<Dictionary<string, long>?> CountAsync(Account account, CancellationToken stop)
     {
-        JsonObject question = new() { ["user"] = user, ["field"] = new JsonArray("messages"), ["mailboxMask"] = new JsonArray("*") };
-        if ((await doveadm.RunAsync("mailboxStatus", question, stop)).Rows is not JsonArray rows)
+        // Who deletes next must know the ALT storage, and each request costs Dovecot a process.
+        JsonObject question = new() { ["user"] = account.Name, ["field"] = new JsonArray("messages"), ["mailboxMask"] = AllFolders() };
+        var answers = await account.Doveadm!.RunAsync(
+            [("mailboxStatus", question), DovecotFiles.PathQuestion(account.Name, "alt-dir", "INBOX")], isLong: false, stop);
+        account.Files!.AltAnswer = answers[1].Exit == 0 ? answers[1] : null;
+        if (answers[0].Rows is not JsonArray rows)
         {
             return null;
         }

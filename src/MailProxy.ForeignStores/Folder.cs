@@ -10,6 +10,19 @@ internal sealed record Folder(string Name, string Path, uint UidValidity, uint U
 {
     public SpecialUse SpecialUse { get; init; }
 
+    /// <summary>Like <see cref="Path"/>, with the prefix as its first level.</summary>
+    public string FullPath { get => field ?? Path; init; }
+
+    /// <summary>True if a Dovecot keeps it in a hidden namespace of the user, apart from the other folders.</summary>
+    public bool IsApart { get; init; }
+
+    /// <summary>The UIDs of damaged messages that <see cref="Messages"/> leaves out. The user has not deleted them.</summary>
+    public IReadOnlyList<uint> Skipped { get; init; } = [];
+
+    public string UnicodeName => Decode(Name);
+
+    public static string Encode(string name) => ImapModifiedUtf7.Encode(name);
+
     /// <summary>Returns a name as doveadm takes it.</summary>
     public static string Decode(string name) => ImapModifiedUtf7.DecodeLoosely(Encoding.Latin1.GetBytes(name));
 
@@ -24,4 +37,7 @@ internal readonly record struct Message(uint Uid, string Flags, ulong ModSeq, ui
 
     /// <summary>A hash code of INTERNALDATE, if there is no GUID.</summary>
     public int Date { get; init; }
+
+    /// <summary>True if there is no GUID, and INTERNALDATE is not a positive number of seconds with 32 bits.</summary>
+    public bool HasOddDate { get; init; }
 }

@@ -6,21 +6,30 @@ namespace MailProxy.ForeignStores;
 /// <summary>
 /// Moves a user from or to a store that is no reference store. It compares both stores before the route changes. An object serves one run of one move.
 /// </summary>
-internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext context, MoveSettings settings, TextWriter output) : IStoreMover
+internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext context, MoveSettings settings, TextWriter output)
+    : IStoreMover, IAsyncDisposable
 {
     // The stores differ after the last pass if a session or a delivery was still ending at the old store.
     private const int LastPasses = 3;
+
+    // For an INBOX up to this size, the stores make the POP3 ids in a moment.
+    private const int SmallInbox = 1_000;
 
     private Sides? _sides;
     private Account? _target;
     private LockCheck _requireLock = _ => throw new InvalidOperationException("The move has no lock.");
     private bool _isChecked;
     private bool _hasTriedUidls;
+    private long? _messages;
     private bool _hasKicked;
     private string? _head;
     private CopyRecord? _copied;
 
-    private StoreApiMover Stores => field ??= new(context.Clients, context.NodeOf, skipsDamaged: false, output)
+    public bool IsCaughtUp => _sides?.Target.IsCaughtUp == true;
+
+    private DamageGuard Damage { get; } = new(settings.SkipDamaged, output);
+
+    private StoreApiMover Stores => field ??= new(context.Clients, context.NodeOf, settings.SkipDamaged, output)
     {
         ReadSource = ReadSourceAsync,
         SetAside = new(context),
@@ -32,19 +41,24 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         Stores.UseLock(requireLock);
     }
 
+    public async ValueTask DisposeAsync()
+    {
+        await (_sides?.Source.EndSessionsAsync() ?? ValueTask.CompletedTask);
+        await (_target?.EndSessionsAsync() ?? ValueTask.CompletedTask);
+    }
+
     public async Task CheckAsync(MoveRecord move, CancellationToken cancellationToken)
     {
-        foreach (var note in (await PreviewAsync(move, cancellationToken)).Notes)
+        var preview = await ForetellAsync(move, isDryRun: false, cancellationToken);
+        _messages = preview.Messages;
+        foreach (var note in preview.Notes)
         {
             await output.WriteLineAsync($"{move.User}: {note}");
         }
     }
 
-    public async Task<MovePreview> PreviewAsync(MoveRecord move, CancellationToken cancellationToken)
-    {
-        var (source, target) = await RequireNoObstacleAsync(move, cancellationToken);
-        return await Forecast.OfMoveAsync(move, source, target, cancellationToken);
-    }
+    public Task<MovePreview> PreviewAsync(MoveRecord move, CancellationToken cancellationToken) =>
+        ForetellAsync(move, isDryRun: true, cancellationToken);
 
     public async Task<string?> FindDoubtAsync(MoveRecord move, CancellationToken cancellationToken)
     {
@@ -72,14 +86,15 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
             await source.SettleUidsAsync(cancellationToken);
         }
 
+        await Damage.FlagAsync(move, cancellationToken);
         if (isLast)
         {
             await CopyLastAsync(move, source, target, progress, cancellationToken);
             return;
         }
 
-        await target.PassAsync(isLast: false, progress, cancellationToken);
-        if (!_hasTriedUidls)
+        await Damage.ExplainAsync(source, () => target.PassAsync(isLast: false, progress, cancellationToken), cancellationToken);
+        if (!_hasTriedUidls && !(_messages <= SmallInbox && access.Facts.KeepsUidls.ContainsKey((move.From, move.To))))
         {
             // This refuses before the hold, and lets the stores fill their caches. A POP3 session of the user may still have the mailbox locked.
             _hasTriedUidls = true;
@@ -93,6 +108,7 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         if (!_hasKicked && source.Doveadm is { } doveadm)
         {
             // This ends sessions that did not come through a proxy. Dovecot calls it an error if there are none.
+            await source.EndSessionsAsync();
             await doveadm.RunAsync("kick", new() { ["mask"] = new JsonArray(source.Name) }, cancellationToken);
             _hasKicked = true;
         }
@@ -151,6 +167,7 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         }
 
         var (source, _) = await SidesAsync(move, cancellationToken);
+        await Damage.SkipAsync(source, cancellationToken);
         var old = await OldCopy.ReadAsync(source, cancellationToken);
         var record = ChooseRecord(move, old, text);
         var said = new List<string>();
@@ -191,6 +208,16 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         }
     }
 
+    private async Task<MovePreview> ForetellAsync(MoveRecord move, bool isDryRun, CancellationToken stop)
+    {
+        var (source, target) = await RequireNoObstacleAsync(move, stop);
+        MovePreview? preview = null;
+        await Damage.ExplainAsync(source, MakeAsync, stop);
+        return preview!;
+
+        async Task MakeAsync() => preview = await new Forecast(move, source, target, access.Sieve, isDryRun).MakeAsync(stop);
+    }
+
     private async Task CopyLastAsync(MoveRecord move, Account source, ICopyTarget target, Action<CopyProgress> progress, CancellationToken stop)
     {
         LastLook? before = null;
@@ -209,6 +236,11 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
             if (look.Difference is null)
             {
                 RequireYes(await uidls);
+                if (await uidls is null && look.Source.Inbox is { Messages.Count: > 0 })
+                {
+                    access.Facts.KeepsUidls[(move.From, move.To)] = true;
+                }
+
                 await RecordAsync(move, look, target.CopiedScripts, stop);
                 return;
             }
@@ -258,9 +290,11 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
     private async Task<Sides> RequireNoObstacleAsync(MoveRecord move, CancellationToken stop)
     {
         var sides = await SidesAsync(move, stop);
+        await access.RequireUsersMailboxAsync(context, sides.Source, stop);
+        await Damage.SkipAsync(sides.Source, stop);
         if (!_isChecked && await sides.Target.FindObstacleAsync(move, stop) is { } obstacle)
         {
-            throw new MoveException(obstacle);
+            throw new MoveException(obstacle) { Cause = MoveCauses.MailAtTarget };
         }
 
         _isChecked = true;
@@ -276,6 +310,9 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         {
             var source = await access.FindAccountAsync(context, context.ServerOf(move.From, move.User, move.FromServer), move.User, stop);
             _sides = new(source, TargetOf(move, source));
+            Damage.IsByDsync = _sides.Target is DovecotTarget { IsNative: true };
+            source.KeepSessions(context.Time);
+            _target!.KeepSessions(context.Time);
         }
 
         return _sides;
@@ -286,12 +323,12 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         var target = TargetAccount(move, source);
         if (move.ToKind == StoreKind.Reference)
         {
-            return new ReferenceTarget(source, move, context, Stores, access.ScriptProblem);
+            return new ReferenceTarget(source, move, context, Stores, access.Sieve);
         }
 
         var doveadm = access.DoveadmOf(context, target.Node);
         var check = new MirrorCheck(source, target, move, context, stop => _requireLock(stop), output);
-        return new DovecotTarget(source, target, doveadm, check, isResumed: move.Epoch > 1, output, context.Time);
+        return new DovecotTarget(source, target, doveadm, check, access.Sieve, isResumed: move.Epoch > 1, output, context.Time);
     }
 
     private sealed record Sides(Account Source, ICopyTarget Target);

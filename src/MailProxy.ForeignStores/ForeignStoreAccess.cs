@@ -4,15 +4,15 @@ namespace MailProxy.ForeignStores;
 
 /// <summary>How operators' commands reach stores that are no reference stores: by the proxies' logins, and by doveadm.</summary>
 /// <param name="doveadmPassword">Reads the secret; null if the settings name none.</param>
-/// <param name="scriptProblem">Returns why a reference store cannot run a Sieve script, or null.</param>
-internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? doveadmPassword, Func<string, string?> scriptProblem)
-    : IForeignStores
+internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? doveadmPassword, SieveTools sieve) : IForeignStores
 {
     // One request counts the mail of this many users. Dovecot may have to read each message of a user once.
     private const int UsersAtOnce = 20;
     private const int RequestsAtOnce = 4;
 
-    public Func<string, string?> ScriptProblem => scriptProblem;
+    public SieveTools Sieve => sieve;
+
+    public StoreFacts Facts { get; } = new();
 
     public IForeignCopies Copies => new ForeignCopies(this);
 
@@ -59,7 +59,7 @@ internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? dovea
     /// <exception cref="MoveException">No command can log in at this store.</exception>
     public Account AccountOf(MoveContext context, StoreNode store, string user) => logins.NeedsUsersSecret(store)
         ? throw new MoveException(
-            $"{store.Id} takes only the user's own password or token, which a move does not have. Give the proxies an account there, and register the store with login = master (docs/stores.md). Or give --via COMMAND.")
+            $"{store.Id} takes only the user's own password or token, which a move does not have. Give the proxies an account there, and name it in Stores:Access, or register the store with login = master (docs/stores.md). Or give --via COMMAND.")
         : StoreKinds.Of(store) == StoreKind.Dovecot && HasWildcard(user)
         ? throw new MoveException($"doveadm takes * and ? for wildcards, so {user} cannot be moved. Rename this user first.")
         : new(logins, store, user, TryDoveadm(context, store));
@@ -71,9 +71,21 @@ internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? dovea
         return AccountOf(context, store, found.Login?.Name ?? found.Name);
     }
 
+    /// <exception cref="MoveException">The store opens the proxies' own mailbox, whichever user they name.</exception>
+    public async Task RequireUsersMailboxAsync(MoveContext context, Account user, CancellationToken stop)
+    {
+        if (user.Kind == StoreKind.Imap && !Facts.OpensUsersMailbox.ContainsKey(user.Node.Id) && logins.MasterUserAt(user.Node) is { } own)
+        {
+            await OwnAccountCheck.RequireOtherMailboxAsync(user, AccountOf(context, user.Node, own), stop);
+            Facts.OpensUsersMailbox[user.Node.Id] = true;
+        }
+    }
+
     /// <summary>Returns null if the store registers no port for doveadm, or the settings name no password.</summary>
     public Doveadm? TryDoveadm(MoveContext context, StoreNode store) => store.Candidates[0].Upkeep.Doveadm is { } port && doveadmPassword is not null
-        ? new(context.Clients.ForDoveadm(new UriBuilder(Uri.UriSchemeHttps, store.Address, port).Uri), store.Id, doveadmPassword(), context.Time) : null;
+        ? new(context.Clients.ForDoveadm(store.Id, new UriBuilder(Uri.UriSchemeHttps, store.Address, port).Uri),
+            store.Id, doveadmPassword(), Facts, context.Time)
+        : null;
 
     public Doveadm DoveadmOf(MoveContext context, StoreNode store) => TryDoveadm(context, store) ?? throw new MoveException(
         store.Candidates[0].Upkeep.Doveadm is null ? $"The server {store.Address} of {store.Id} registers no port for doveadm."

@@ -9,6 +9,11 @@ internal sealed record Mailbox(string Prefix, char Separator, IReadOnlyList<Fold
     /// <summary>The names of all folders that are not the user's own, as the store sends them.</summary>
     public IReadOnlyList<string> Others { get; init; } = [];
 
+    /// <summary>The parents that the store lists like folders, although they do not exist.</summary>
+    public IReadOnlyList<string> FalseParents { get; init; } = [];
+
+    public Naming Naming => new(Folder.Decode(Prefix), Separator);
+
     public Folder? Inbox => Folders.FirstOrDefault(folder => folder.Name == "INBOX");
 
     /// <summary>The folder that marks an old copy, or null.</summary>
@@ -18,11 +23,4 @@ internal sealed record Mailbox(string Prefix, char Separator, IReadOnlyList<Fold
     public Mailbox WithoutMark() => this with { Folders = [.. Folders.Where(folder => folder.Path != OldCopy.Mark)] };
 
     public List<Mail> AllMail() => [.. Folders.SelectMany(folder => folder.AllMail())];
-
-    /// <summary>Finds the copy of another store's folder. A copy has the same UIDVALIDITY, but Dovecot may have changed characters of its name.</summary>
-    public Folder? CopyOf(Folder original) => original.Name == "INBOX" ? Inbox
-        : Folders.FirstOrDefault(folder => folder.Path == original.Path && folder.UidValidity == original.UidValidity)
-        ?? Folders.FirstOrDefault(folder => folder.UidValidity == original.UidValidity && folder.Name != "INBOX"
-            && folder.Path.Where(char.IsLetterOrDigit).SequenceEqual(original.Path.Where(char.IsLetterOrDigit)))
-        ?? Folders.FirstOrDefault(folder => folder.Path == original.Path);
 }

@@ -10,7 +10,7 @@ internal static class MailboxComparison
         var copies = new HashSet<string>();
         foreach (var folder in source.Folders)
         {
-            var other = copy.CopyOf(folder);
+            var other = FolderPlan.CopyOf(folder, copy);
             if (other is not null && !copies.Add(other.Name))
             {
                 return $"two folders have become one, {PrintableText.Of(other.Path)}";
@@ -36,6 +36,12 @@ internal static class MailboxComparison
         if (copy is null || copy.UidValidity != folder.UidValidity)
         {
             return copy is null ? "the new store lacks this folder" : $"UIDVALIDITY is {copy.UidValidity} instead of {folder.UidValidity}";
+        }
+
+        // An old copy may still have a message that is damaged at the old store.
+        if (folder.Skipped.Count > 0)
+        {
+            copy = copy with { Messages = [.. copy.Messages.Where(message => !folder.Skipped.Contains(message.Uid))] };
         }
 
         foreach (var (message, other) in folder.Messages.Zip(copy.Messages))

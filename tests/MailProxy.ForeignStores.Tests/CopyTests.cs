@@ -122,16 +122,21 @@ public sealed class CopyTests
         Assert.Equal("b", rig.New.Bodies(Alice));
     }
 
-    [Fact]
-    public async Task An_empty_inbox_that_a_maildir_cannot_replace_is_reset()
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task An_empty_inbox_that_a_maildir_cannot_replace_gets_the_old_stores_ids(bool hasHadMail)
     {
         await using var rig = await StartAsync(Kind.Mdbox, Kind.Maildir);
         rig.New.Open(Alice, "INBOX");
+        if (hasHadMail)
+        {
+            rig.New.Deliver(Alice, "test");
+            rig.New.Expunge(Alice, 1);
+        }
 
         await rig.DoAsync(Move);
 
         Assert.Equal("a b", rig.New.Bodies(Alice));
-        Assert.Contains("new doveadm fsDelete", rig.Network.Requests);
+        Assert.Equal(rig.Old.Disk[Alice, "INBOX"].UidValidity, rig.New.Disk[Alice, "INBOX"].UidValidity);
     }
 
     [Fact]

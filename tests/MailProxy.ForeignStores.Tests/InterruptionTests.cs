@@ -71,6 +71,9 @@ public sealed class InterruptionTests
 
         // The date and the length of an APPEND differ from run to run.
         var requests = rig.Network.Requests.Select(request => request.Split('(')[0]).ToList();
+
+        // Kept sessions end when the move is over.
+        requests = requests[..(requests.FindLastIndex(request => !request.EndsWith(" LOGOUT", StringComparison.Ordinal)) + 1)];
         var changes = Enumerable.Range(0, requests.Count - 1).Where(index => Changes.Any(requests[index].Contains)).ToList();
         Assert.InRange(changes.Count, 4, 100);
         foreach (var index in changes)

@@ -235,14 +235,15 @@ internal sealed class MoveRig : IAsyncDisposable
         Own = new("node-2", null, null, 0, null),
         HttpAdmin = null,
         LoadAdminAccess = patience => new(null, null, null, patience),
+        LoadProxySettings = () => throw new NotSupportedException("No store in memory checks passwords."),
         LoadStoreReach = Reach,
     };
 
     private StoreReach Reach()
     {
         var password = new Secret(Encoding.UTF8.GetBytes(MemoryStore.Password));
-        var logins = new StoreLogins(new(), new(null, null), () => new("proxy", password), () => null, Patience, Clock) { Network = Network };
-        var foreign = new ForeignStoreAccess(logins, () => MemoryStore.Password, ScriptCheck.ProblemOf);
+        var logins = new StoreLogins(new(), new(null, null), _ => new("proxy", password), () => null, Patience, Clock) { Network = Network };
+        var foreign = new ForeignStoreAccess(logins, () => MemoryStore.Password, new(ScriptCheck.ProblemOf, ScriptFolders.Rename));
         return new(null, null, new([], "", logins.OpenReaderAsync), foreign) { Network = Network, Deleting = new(SetAsideFolder, NfsCacheTime) };
     }
 }

@@ -1,3 +1,5 @@
+using MailProxy.Protocols.Imap;
+
 namespace MailProxy.ForeignStores.Clients;
 
 /// <summary>
@@ -77,7 +79,7 @@ internal sealed class ContentReader
         await using var sink = new DigestStream(digest, Stream.Null);
         var read = new Dictionary<uint, (UInt128 Digest, int Length)>();
         var length = 0;
-        var answer = await session.Imap.FetchAsync(
+        var fetching = session.Imap.FetchAsync(
             string.Join(',', batch.Select(mail => mail.Uid)),
             next =>
             {
@@ -90,6 +92,21 @@ internal sealed class ContentReader
                 return Task.CompletedTask;
             },
             stop);
+        ImapResponse answer;
+        try
+        {
+            answer = await fetching;
+        }
+        catch (MoveException exception)
+        {
+            // Dovecot closes the connection at a message that it cannot read.
+            var next = Array.Find(batch, mail => !read.ContainsKey(mail.Uid)) ?? batch[^1];
+            throw new MoveException(
+                $"at UID {next.Uid} of {PrintableText.Of(next.Folder.Path)}, {exception.Message}. "
+                + "If that message is damaged, repair or expunge it there",
+                exception);
+        }
+
         if (answer.Status != "OK" && !ImapClient.TellsOfExpunge(answer))
         {
             return false;

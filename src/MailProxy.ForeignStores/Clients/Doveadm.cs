@@ -5,8 +5,8 @@ using System.Text.Json.Nodes;
 namespace MailProxy.ForeignStores.Clients;
 
 /// <summary>Dovecot's HTTP API at one server. Errors come inside a status 200, as the exit code that the command <c>doveadm</c> would have.</summary>
-/// <param name="http">Has the API's address, no time limit, and a new connection for each request.</param>
-internal sealed class Doveadm(HttpClient http, string store, string password, TimeProvider time)
+/// <param name="http">Has the API's address, no time limit, and a new connection for each request, which Dovecot demands.</param>
+internal sealed class Doveadm(HttpClient http, string store, string password, StoreFacts facts, TimeProvider time)
 {
     /// <summary>EX_NOUSER of sysexits.h.</summary>
     public const int NoSuchUser = 67;
@@ -14,10 +14,36 @@ internal sealed class Doveadm(HttpClient http, string store, string password, Ti
     /// <summary>The exit code for a user, session or file that does not exist.</summary>
     public const int NotFound = 68;
 
-    /// <summary>Stands for an error without an exit code, such as an unknown parameter.</summary>
-    public const int NotUnderstood = -1;
+    /// <summary>EX_TEMPFAIL of sysexits.h.</summary>
+    public const int TemporaryFailure = 75;
+
+    // These stand for errors without an exit code.
+    private const int UnknownParameter = -1;
+    private const int NotUnderstood = -2;
+
+    // In characters. A backtrace has thousands.
+    private const int LongestError = 400;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    /// <summary>No command tells the version. But only 2.3 takes a driver for <c>doveadm fs</c>.</summary>
+    public async Task<DovecotVersion> VersionAsync(CancellationToken stop)
+    {
+        if (!facts.Versions.TryGetValue(http.BaseAddress!, out var version))
+        {
+            var question = DovecotFiles.InFileSystem(new() { ["path"] = "/dev/null" }, DovecotVersion.V23);
+            var answers = await SendAsync([("fsStat", question)], isLong: false, stop);
+            version = answers[0].Exit switch
+            {
+                UnknownParameter => DovecotVersion.V24,
+                NotUnderstood => throw NotTaken("fsStat"),
+                _ => DovecotVersion.V23,
+            };
+            facts.Versions[http.BaseAddress!] = version;
+        }
+
+        return version;
+    }
 
     /// <summary>Runs a command, and returns its rows.</summary>
     /// <exception cref="MoveException">The command failed.</exception>
@@ -33,8 +59,69 @@ internal sealed class Doveadm(HttpClient http, string store, string password, Ti
 
     /// <summary>Runs commands in one process. After a command for a user, that process has no rights of root any more.</summary>
     /// <param name="isLong">True to wait without a limit.</param>
-    /// <exception cref="MoveException">No answer came. The commands may still be running.</exception>
+    /// <exception cref="MoveException">No answer came, and the commands may still be running. Or one was not understood.</exception>
     public async Task<IReadOnlyList<DoveadmAnswer>> RunAsync(
+        IReadOnlyList<(string Command, JsonObject Parameters)> commands, bool isLong, CancellationToken stop)
+    {
+        var since = time.GetUtcNow();
+        IReadOnlyList<DoveadmAnswer> answers;
+        try
+        {
+            answers = await SendAsync(commands, isLong, stop);
+        }
+        catch (MoveException exception) when (exception.GetBaseException() is HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded })
+        {
+            // At a fatal error, doveadm ends without an answer.
+            var logged = await ErrorAsync((string?)commands[0].Parameters["user"], stop, since);
+            throw new MoveException(exception.Message + logged.Text, exception) { Cause = MoveCauses.Copy };
+        }
+
+        var refused = commands.Zip(answers).FirstOrDefault(pair => pair.Second.Exit < 0).First.Command;
+        return refused is null ? answers : throw NotTaken(refused);
+    }
+
+    /// <summary>Returns the first errors of the last seconds that Dovecot has logged for a user.</summary>
+    /// <param name="onlyLast">True for the newest one alone.</param>
+    public async Task<LoggedError> ErrorAsync(string? user, CancellationToken stop, DateTimeOffset? since = null, bool onlyLast = false)
+    {
+        var from = ((since ?? time.GetUtcNow().AddSeconds(-2)).ToUnixTimeSeconds() - 1).ToString(CultureInfo.InvariantCulture);
+        var errors = (await SendAsync([("logErrors", new() { ["since"] = from })], isLong: false, stop))[0].Rows as JsonArray ?? [];
+
+        // The prefix has "(user)" or "(address,user)". Before doveadm has opened the user's mail, it has only the number of the process.
+        var byName = errors.ToLookup(error => $"{error?["prefix"]}".Split('(', ')') is [_, var inner, ..] ? inner.Split(',', 2)[^1] : "");
+        var unnamed = errors.Where(error => $"{error?["prefix"]}".Split('(', ')') is ["doveadm", var inner, ..] && inner.All(char.IsAsciiDigit));
+        var texts = (user is not null && byName.Contains(user) ? byName[user] : unnamed).Select(error => $"{error!["text"]}");
+        var ours = (onlyLast ? texts.TakeLast(1) : texts.Distinct().Take(2)).Select(text => text[..Math.Min(text.Length, LongestError)]).ToList();
+        if (ours.Count == 0)
+        {
+            return LoggedError.None;
+        }
+
+        // Dovecot's exit code for a lock is that of every temporary failure. Only its log names the lock's file.
+        var isLocked = ours.Exists(text => text.Contains(".dovecot-sync.lock", StringComparison.Ordinal));
+        return new($": {PrintableText.Of(string.Join("; ", ours))}", isLocked);
+    }
+
+    private static DoveadmAnswer Read(JsonNode? answer)
+    {
+        if (answer is JsonArray and [JsonValue kind, { } value, ..] && kind.ToString() == "doveadmResponse")
+        {
+            return new(value, 0);
+        }
+
+        var error = answer is JsonArray and [_, JsonObject given, ..] ? given : [];
+        if (error["exitCode"] is JsonValue code && code.TryGetValue<int>(out var exit) && exit > 0)
+        {
+            return new(null, exit);
+        }
+
+        return new(null, $"{error["type"]}" == "invalidRequest" ? UnknownParameter : NotUnderstood);
+    }
+
+    private MoveException NotTaken(string command) =>
+        new($"{store}: doveadm does not take the command {command}. MailProxy knows Dovecot 2.3 and 2.4, with doveadm_allowed_commands = ALL");
+
+    private async Task<IReadOnlyList<DoveadmAnswer>> SendAsync(
         IReadOnlyList<(string Command, JsonObject Parameters)> commands, bool isLong, CancellationToken stop)
     {
         using var limit = new CancellationTokenSource(isLong ? Timeout.InfiniteTimeSpan : Patience, time);
@@ -63,28 +150,12 @@ internal sealed class Doveadm(HttpClient http, string store, string password, Ti
             throw new MoveException($"{store}: doveadm at {http.BaseAddress} failed: {PrintableText.Of(why)}", exception);
         }
     }
+}
 
-    /// <summary>Returns the first errors of the last seconds that Dovecot has logged for a user.</summary>
-    public async Task<LoggedError> ErrorAsync(string? user, CancellationToken stop, DateTimeOffset? since = null)
-    {
-        var from = ((since ?? time.GetUtcNow().AddSeconds(-2)).ToUnixTimeSeconds() - 1).ToString(CultureInfo.InvariantCulture);
-        var errors = (await RunAsync("logErrors", new() { ["since"] = from }, stop)).Rows as JsonArray ?? [];
-        var ours = errors.Where(error => user is not null && $"{error?["prefix"]}".Contains($"({user})", StringComparison.Ordinal))
-            .Select(error => $"{error!["text"]}").Distinct().Take(2).ToList();
-        if (ours.Count == 0)
-        {
-            return LoggedError.None;
-        }
-
-        // Dovecot's exit code for a lock is that of every temporary failure. Only its log names the lock's file.
-        var isLocked = ours.Exists(text => text.Contains(".dovecot-sync.lock", StringComparison.Ordinal));
-        return new($": {PrintableText.Of(string.Join("; ", ours))}", isLocked);
-    }
-
-    private static DoveadmAnswer Read(JsonNode? answer) => answer is JsonArray and [JsonValue kind, { } value, ..] && kind.ToString() == "doveadmResponse"
-        ? new(value, 0)
-        : new(null, answer is JsonArray and [_, JsonObject error, ..] && error["exitCode"] is JsonValue code && code.TryGetValue<int>(out var exit) && exit != 0
-            ? exit : NotUnderstood);
+internal enum DovecotVersion
+{
+    V23,
+    V24,
 }
 
 /// <param name="Rows">Null if the command failed.</param>

@@ -5,16 +5,37 @@ namespace MailProxy.ForeignStores.Clients;
 /// <summary>Reaches a Dovecot's file system with the rights of one user.</summary>
 internal sealed class DovecotFiles(Doveadm doveadm, string user)
 {
-    private bool? _takesDriver;
+    private string? _home;
+
+    /// <summary>The answer about the INBOX's ALT storage, if it has come with another request.</summary>
+    public DoveadmAnswer? AltAnswer { get; set; }
+
+    /// <summary>Adds the file system to the parameters of a command of <c>doveadm fs</c>.</summary>
+    public static JsonObject InFileSystem(JsonObject parameters, DovecotVersion version)
+    {
+        if (version == DovecotVersion.V23)
+        {
+            parameters["fsDriver"] = "posix";
+            parameters["fsArgs"] = "";
+        }
+        else
+        {
+            // Dovecot 2.4 takes only a file system that its configuration names. Without one it closes the connection.
+            parameters["filterName"] = "mail_ext_attachment";
+        }
+
+        return parameters;
+    }
 
     public static (string, JsonObject) PathQuestion(string user, string type, string folder) =>
         ("mailboxPath", new() { ["user"] = user, ["type"] = type, ["mailbox"] = new JsonArray(Folder.Decode(folder)) });
 
     /// <summary>Returns a path for each folder, or none if the store has no paths of this type.</summary>
     /// <param name="type">As <c>doveadm mailbox path -t</c> takes it.</param>
-    public async Task<List<string>> PathsAsync(string type, IEnumerable<string> folders, CancellationToken stop)
+    public async Task<List<string>> PathsAsync(string type, IReadOnlyList<string> folders, CancellationToken stop)
     {
-        var answers = await doveadm.RunAsync([.. folders.Select(folder => PathQuestion(user, type, folder))], isLong: false, stop);
+        var answers = type == "alt-dir" && AltAnswer is not null && folders.SequenceEqual(["INBOX"]) ? [AltAnswer]
+            : await doveadm.RunAsync([.. folders.Select(folder => PathQuestion(user, type, folder))], isLong: false, stop);
         var paths = new List<string>();
         foreach (var answer in answers)
         {
@@ -25,6 +46,18 @@ internal sealed class DovecotFiles(Doveadm doveadm, string user)
         return paths;
     }
 
+    /// <summary>Returns an empty string if the user has no home.</summary>
+    public async Task<string> HomeAsync(CancellationToken stop)
+    {
+        if (_home is null)
+        {
+            var answer = await doveadm.RunAsync("user", new() { ["userMask"] = new JsonArray(user), ["field"] = "home" }, stop);
+            _home = $"{(answer.Rows as JsonObject)?[user]?["home"]}".TrimEnd('/');
+        }
+
+        return _home;
+    }
+
     /// <summary>Runs a command of <c>doveadm fs</c>.</summary>
     public async Task<DoveadmAnswer> RunAsync(string command, JsonObject parameters, CancellationToken stop) =>
         (await RunEachAsync(command, [parameters], stop))[0];
@@ -32,26 +65,13 @@ internal sealed class DovecotFiles(Doveadm doveadm, string user)
     /// <summary>Runs it once for each set of parameters, in one request.</summary>
     public async Task<List<DoveadmAnswer>> RunEachAsync(string command, List<JsonObject> runs, CancellationToken stop)
     {
-        // This is asked alone, because Dovecot breaks its answer off if it does not understand the second of two commands.
-        _takesDriver ??= (await doveadm.RunAsync("fsStat", DovecotUsers.InFileSystem("/dev/null"), stop)).Exit != Doveadm.NotUnderstood;
-        if (_takesDriver.Value)
-        {
-            foreach (var parameters in runs)
-            {
-                parameters["fsDriver"] = "posix";
-                parameters["fsArgs"] = "";
-            }
-
-            return await RunAsUserAsync(command, runs, stop);
-        }
-
-        // Dovecot 2.4 takes only a file system that its configuration names. Without one it closes the connection.
-        runs.ForEach(parameters => parameters["filterName"] = "mail_ext_attachment");
+        var version = await doveadm.VersionAsync(stop);
+        runs.ForEach(parameters => InFileSystem(parameters, version));
         try
         {
             return await RunAsUserAsync(command, runs, stop);
         }
-        catch (MoveException exception)
+        catch (MoveException exception) when (version == DovecotVersion.V24)
         {
             throw new MoveException($"{exception.Message}. Dovecot 2.4 needs the lines for moves in docs/dovecot-2.4.md", exception);
         }

@@ -3,18 +3,22 @@ using System.Text.Json.Nodes;
 namespace MailProxy.ForeignStores.Clients;
 
 /// <summary>
-/// Finds the folders of a Dovecot's public namespace with <c>hidden = yes</c>, which IMAP lists like the user's own. They lie
-/// outside the user's mail directory and home, at a path without the user's name.
+/// Finds the folders of a Dovecot's namespaces with <c>hidden = yes</c>, which IMAP lists like the user's own. They lie outside the
+/// user's mail directory. A public one also lies outside the home, at a path without the user's name. A virtual one has a file with its search.
 /// </summary>
-internal sealed class HiddenNamespaces(Doveadm doveadm, string user)
+internal sealed class HiddenNamespaces(Doveadm doveadm, DovecotFiles files, string user)
 {
     // No folder has this name. Its path shows where the user's folders lie.
     private const string Unused = "MailProxy-unused";
     private const int FoldersAtOnce = 200;
 
     private readonly Dictionary<string, bool> _isOutside = new() { ["INBOX"] = false };
-    private string? _home;
+    private readonly HashSet<string> _apart = [];
 
+    /// <summary>True for a folder of the user's own that <see cref="FindAsync"/> has seen outside the mail directory.</summary>
+    public bool IsApart(string name) => _apart.Contains(name);
+
+    /// <summary>Returns the public and the virtual folders.</summary>
     /// <param name="prefix">The prefix of the user's own folders.</param>
     public async Task<HashSet<string>> FindAsync(string prefix, IReadOnlyList<string> folders, CancellationToken stop)
     {
@@ -24,7 +28,15 @@ internal sealed class HiddenNamespaces(Doveadm doveadm, string user)
             var root = PathOf(answers[0])?.Split(Unused)[0];
             foreach (var (name, answer) in names.Zip(answers.Skip(1)))
             {
-                _isOutside[name] = root is not null && PathOf(answer) is { } path && await IsOutsideAsync(path, root, stop);
+                var path = PathOf(answer);
+                var isElsewhere = root is not null && path is not null && !path.StartsWith(root, StringComparison.Ordinal);
+                _isOutside[name] = isElsewhere && (await IsPublicAsync(path!, stop) || await IsVirtualAsync(path!, stop));
+
+                // An escape character, or a level below the INBOX, may change the first letters of a path.
+                if (isElsewhere && !_isOutside[name] && !path!.StartsWith(root![..(root!.LastIndexOf('/') + 1)], StringComparison.Ordinal))
+                {
+                    _apart.Add(name);
+                }
             }
         }
 
@@ -37,19 +49,17 @@ internal sealed class HiddenNamespaces(Doveadm doveadm, string user)
     private (string, JsonObject) Question(string name) =>
         ("mailboxPath", new() { ["user"] = user, ["mailbox"] = new JsonArray(Folder.Decode(name)) });
 
-    private async Task<bool> IsOutsideAsync(string path, string root, CancellationToken stop)
+    private async Task<bool> IsPublicAsync(string path, CancellationToken stop)
     {
-        if (path.StartsWith(root, StringComparison.Ordinal) || path.Split('/').Intersect([user, user.Split('@')[0]]).Any())
+        if (path.Split('/').Intersect([user, user.Split('@')[0]]).Any())
         {
             return false;
         }
 
-        if (_home is null)
-        {
-            var answer = await doveadm.RunAsync("user", new() { ["userMask"] = new JsonArray(user), ["field"] = "home" }, stop);
-            _home = $"{(answer.Rows as JsonObject)?[user]?["home"]}".TrimEnd('/');
-        }
-
-        return _home.Length == 0 || !path.StartsWith($"{_home}/", StringComparison.Ordinal);
+        var home = await files.HomeAsync(stop);
+        return home.Length == 0 || !path.StartsWith($"{home}/", StringComparison.Ordinal);
     }
+
+    private async Task<bool> IsVirtualAsync(string path, CancellationToken stop) =>
+        (await files.RunAsync("fsStat", new() { ["path"] = $"{path}/dovecot-virtual" }, stop)).Exit == 0;
 }

@@ -5,11 +5,19 @@ using MailProxy.Protocols.Imap;
 namespace MailProxy.ForeignStores.Clients;
 
 /// <summary>Sends IMAP commands to a store after the login, one at a time.</summary>
-internal sealed class ImapClient(StoreWire wire) : IAsyncDisposable
+internal sealed class ImapClient(StoreWire wire) : IKeptSession
 {
     private const int MaxResponse = 1024 * 1024;
 
     private static readonly ImapResponse Data = new(ImapResponseKind.Untagged, "", "", "", "");
+
+    private HashSet<string>? _capabilities;
+
+    // True from a command until its tagged response is read. After an error in between, the next command would get that response.
+    private bool _awaitsAnswer;
+
+    /// <summary>The command that has last opened a folder. Who closes the folder sets this to null.</summary>
+    public string? OpenedBy { get; set; }
 
     /// <summary>Writes a folder's name, which has one character for each octet, as a quoted string.</summary>
     public static string Quote(string name) => name.AsSpan().ContainsAny('\r', '\n')
@@ -21,9 +29,28 @@ internal sealed class ImapClient(StoreWire wire) : IAsyncDisposable
     /// <exception cref="MoveException">The store did not answer, or not by the grammar.</exception>
     public async Task<ImapResponse> RunAsync(string command, string kind, Action<ImapData[]> take, CancellationToken cancellationToken)
     {
+        var verb = command.Split(' ', 2)[0];
+        OpenedBy = verb is "SELECT" or "EXAMINE" ? verb : OpenedBy;
+        _awaitsAnswer = true;
         await wire.WriteAsync($"M {command}\r\n", cancellationToken);
         return await EndAsync(kind, take, cancellationToken);
     }
+
+    public async Task<IReadOnlySet<string>> CapabilitiesAsync(CancellationToken stop)
+    {
+        if (_capabilities is null)
+        {
+            var words = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+            await RunAsync("CAPABILITY", "CAPABILITY", data => words.UnionWith(data.Select(word => word.Text)), stop);
+            _capabilities = words;
+        }
+
+        return _capabilities;
+    }
+
+    public async Task<bool> TryRestAsync(CancellationToken stop) => !_awaitsAnswer && await new ImapSession(this).TryCloseAsync(stop);
+
+    public async Task<bool> AnswersAsync(CancellationToken stop) => !wire.IsBroken && (await RunAsync("NOOP", stop)).Status == "OK";
 
     public Task<ImapResponse> RunAsync(string command, CancellationToken cancellationToken) => RunAsync(command, "", _ => { }, cancellationToken);
 
@@ -44,12 +71,14 @@ internal sealed class ImapClient(StoreWire wire) : IAsyncDisposable
     /// <param name="take">Gets the message's other items, after its content.</param>
     public async Task<ImapResponse> FetchAsync(string uids, Func<int, Task<Stream>> open, Func<ImapData, Task> take, CancellationToken stop)
     {
+        _awaitsAnswer = true;
         await wire.WriteAsync($"M UID FETCH {uids} (UID INTERNALDATE BODY.PEEK[])\r\n", stop);
         while (true)
         {
             var line = await wire.ReadLineAsync(stop);
             if (line.StartsWith("M ", StringComparison.Ordinal))
             {
+                _awaitsAnswer = false;
                 return TryRead(new(Encoding.Latin1.GetBytes(line + "\r\n")), out var end, out _) == ReadStatus.Done
                     ? end.Response : throw new MoveException("the store sent a malformed response");
             }
@@ -133,6 +162,7 @@ internal sealed class ImapClient(StoreWire wire) : IAsyncDisposable
     private async Task<ImapResponse> EndAsync(string kind, Action<ImapData[]> take, CancellationToken cancellationToken)
     {
         var (answer, _) = await wire.ReadUntilAsync<(ImapResponse, byte[])>(TryRead, Take, cancellationToken);
+        _awaitsAnswer = false;
         return answer;
 
         bool Take((ImapResponse Response, byte[] Octets) one)

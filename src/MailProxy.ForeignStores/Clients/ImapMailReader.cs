@@ -31,7 +31,7 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
         var session = new ImapSession(imap);
         (string Prefix, string Root)[] shared =
         [
-            .. from space in (await session.ReadNamespacesAsync(cancellationToken)).Spaces.Skip(1).SelectMany(list => list.Items)
+            .. from space in (await session.ReadNamespacesAsync(cancellationToken)).Lists.Skip(1).SelectMany(list => list.Items)
                where space.Items is [{ Text.Length: > 0 }, _, ..]
                select (space.Items[0].Text, space.Items[0].Text.TrimEnd(space.Items[1].Text.FirstOrDefault())),
         ];

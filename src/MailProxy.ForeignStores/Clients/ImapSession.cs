@@ -7,7 +7,7 @@ namespace MailProxy.ForeignStores.Clients;
 
 /// <summary>A move's IMAP session at one store. Every method throws <see cref="MoveException"/> if the store refuses or does not answer.</summary>
 /// <param name="hasGuids">True for a Dovecot.</param>
-internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsyncDisposable
+internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
 {
     private const int MaxFolders = 100_000;
 
@@ -28,6 +28,9 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
     /// <summary>An earlier listing, from which the folders are taken whose counters show no change. Never for a deletion.</summary>
     public Mailbox? Earlier { get; set; }
 
+    /// <summary>The messages that no listing shows, and that nothing is asked about.</summary>
+    public IReadOnlyList<DamagedMail> Skipped { get; init; } = [];
+
     /// <summary>Sorts flags, so that two stores' texts can be compared.</summary>
     public static string FlagsOf(IEnumerable<string> flags) =>
         string.Join(' ', flags.Where(flag => !flag.Equals(@"\Recent", StringComparison.OrdinalIgnoreCase)).Order(StringComparer.OrdinalIgnoreCase));
@@ -45,60 +48,52 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
     public async Task<Mailbox> ReadAsync(bool withMessages, CancellationToken stop)
     {
         var hasModSeqs = await OffersAsync(["CONDSTORE", "QRESYNC"], stop);
-        var (spaces, own) = await ReadNamespacesAsync(stop);
-        var prefixes = spaces.SelectMany(list => list.Items).Where(space => space.Items.Count > 1).Select(space => space.Items[0].Text).ToList();
-
-        // Returns the prefix of a folder's namespace, or null if the folder is the user's own.
-        string? SpaceOf(string name)
-        {
-            var space = prefixes.Where(prefix => prefix.Length > 0 && (name.StartsWith(prefix, StringComparison.Ordinal) || name == prefix[..^1]))
-                .MaxBy(prefix => prefix.Length) ?? "";
-            return name == "INBOX" || (space == own && name.Length > own.Length) ? null : space;
-        }
-
+        var spaces = await ReadNamespacesAsync(stop);
+        var own = spaces.Own;
         var listed = await ListAsync("LIST", stop);
-        var separator = listed.Find(line => line.Separator.Length == 1 && SpaceOf(line.Name) is null).Separator?[0] ?? '/';
-        string PathOf(string name) => name == "INBOX" ? name : string.Join('/', ImapModifiedUtf7.DecodeLoosely(Encoding.Latin1.GetBytes(name[own.Length..]))
-            .Split(separator).Select(level => level.Replace('/', '_')));
-
-        var folders = new List<Folder>();
+        var separator = listed.Find(line => line.Separator.Length == 1 && spaces.ForeignPrefixOf(line.Name) is null).Separator?[0] ?? '/';
+        var naming = new Naming(Folder.Decode(own), separator);
         var selectable = listed.Where(line => IsSelectable(line.Flags)).DistinctBy(line => line.Name).ToList();
-        var personal = selectable.FindAll(line => SpaceOf(line.Name) is null);
+        var personal = selectable.FindAll(line => spaces.ForeignPrefixOf(line.Name) is null);
         var hidden = Hidden is null ? [] : await Hidden.FindAsync(own, [.. personal.Select(line => line.Name)], stop);
+
+        List<Folder> folders = [];
+        List<string> falseParents = [];
         foreach (var (flags, _, name) in personal.Where(line => !hidden.Contains(line.Name)))
         {
-            if (await ReadAsync(name, PathOf(name), hasModSeqs, withMessages, stop) is { } folder)
+            var unicode = Folder.Decode(name);
+            if (await ReadAsync(name, naming.PathOf(unicode), hasModSeqs, withMessages, stop) is { } folder)
             {
-                folders.Add(folder with { SpecialUse = Enum.GetValues<SpecialUse>().FirstOrDefault(use => flags.Has($"\\{use}")) });
+                var use = Enum.GetValues<SpecialUse>().FirstOrDefault(use => flags.Has($"\\{use}"));
+                folders.Add(folder with { SpecialUse = use, FullPath = naming.FullPathOf(unicode), IsApart = Hidden?.IsApart(name) == true });
+            }
+            else if (listed.Exists(line => line.Name.StartsWith(name + separator, StringComparison.Ordinal)))
+            {
+                falseParents.Add(name);
             }
         }
 
-        var subscribed = (await ListAsync("LSUB", stop)).Where(line => !line.Flags.Has(@"\Noselect") && SpaceOf(line.Name) is null);
-        var foreign = selectable.Select(line => SpaceOf(line.Name)).OfType<string>().Distinct().ToList();
-        if (foreign.Find(prefix => spaces[0].Items.Any(space => space.Items is [var text, ..] && text.Text == prefix)
-            && !prefix.Contains("virtual", StringComparison.OrdinalIgnoreCase)) is { } second)
-        {
-            throw new MoveException($"the user has folders in a second personal namespace, '{PrintableText.Of(second)}', which only --via can copy");
-        }
-
+        var subscribed = (await ListAsync("LSUB", stop)).Where(line => !line.Flags.Has(@"\Noselect") && spaces.ForeignPrefixOf(line.Name) is null);
+        var foreign = selectable.Select(line => spaces.ForeignPrefixOf(line.Name)).OfType<string>().Distinct().ToList();
+        spaces.RequireNoSecondPersonal(foreign);
         foreign.AddRange(hidden.Select(name => own + name[own.Length..].Split(separator)[0]).Distinct());
-        return new(own, separator, folders, [.. subscribed.Select(line => PathOf(line.Name)).Distinct()], foreign)
+        return new(own, separator, folders, [.. subscribed.Select(line => naming.PathOf(Folder.Decode(line.Name))).Distinct()], foreign)
         {
-            Others = [.. selectable.Select(line => line.Name).Where(name => SpaceOf(name) is not null), .. hidden],
+            Others = [.. selectable.Select(line => line.Name).Where(name => spaces.ForeignPrefixOf(name) is not null), .. hidden],
+            FalseParents = falseParents,
         };
     }
 
     /// <summary>True if the store has one of these capabilities.</summary>
-    public async Task<bool> OffersAsync(string[] names, CancellationToken stop)
-    {
-        var isOffered = false;
-        await imap.RunAsync("CAPABILITY", "CAPABILITY", data => isOffered = data.Any(word => names.Any(word.Is)), stop);
-        return isOffered;
-    }
+    public async Task<bool> OffersAsync(string[] names, CancellationToken stop) => (await imap.CapabilitiesAsync(stop)).Overlaps(names);
 
     /// <summary>Returns how the store names folders, and opens none.</summary>
-    public async Task<(string Prefix, char Separator)> ReadNamingAsync(CancellationToken stop) =>
-        ((await ReadNamespacesAsync(stop)).Own, (await ListAsync("LIST", stop)).Find(line => line.Name == "INBOX").Separator is [var one] ? one : '/');
+    public async Task<Naming> ReadNamingAsync(CancellationToken stop)
+    {
+        var spaces = await ReadNamespacesAsync(stop);
+        var separator = (await ListAsync("LIST", stop)).Find(line => line.Name == "INBOX").Separator is [var one] ? one : '/';
+        return new(Folder.Decode(spaces.Own), separator) { Spaces = spaces };
+    }
 
     /// <summary>Opens a folder without the right to change it.</summary>
     public async Task ExamineAsync(Folder folder, CancellationToken stop) => Require(await imap.RunAsync($"EXAMINE {Quote(folder.Name)}", stop), folder.Path);
@@ -134,7 +129,7 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
     public async Task LeaveAsync(Folder folder, CancellationToken stop)
     {
         await ExamineAsync(folder, stop);
-        Require(await imap.RunAsync("CLOSE", stop), folder.Path);
+        Require(await CloseAsync(stop), folder.Path);
     }
 
     /// <summary>Creates a folder, unless it exists.</summary>
@@ -147,15 +142,15 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
         }
     }
 
-    public ValueTask DisposeAsync() => imap.DisposeAsync();
+    /// <summary>Returns false if a folder stays open, because CLOSE might expunge there.</summary>
+    public async Task<bool> TryCloseAsync(CancellationToken stop) =>
+        imap.OpenedBy is null || (imap.OpenedBy == "EXAMINE" && (await CloseAsync(stop)).Status == "OK");
 
-    // RFC 2342 5: the first list has the user's namespaces, the others those of other users and of shared folders.
-    public async Task<(ImapData[] Spaces, string Own)> ReadNamespacesAsync(CancellationToken stop)
+    public async Task<Namespaces> ReadNamespacesAsync(CancellationToken stop)
     {
-        ImapData[] spaces = [];
-        await imap.RunAsync("NAMESPACE", "NAMESPACE", data => spaces = data, stop);
-        var personal = spaces.Take(1).SelectMany(list => list.Items).Where(space => space.Items.Count > 1).Select(space => space.Items[0].Text).ToList();
-        return (spaces, personal.Contains("") ? "" : personal.FirstOrDefault(""));
+        ImapData[] lists = [];
+        await imap.RunAsync("NAMESPACE", "NAMESPACE", data => lists = data, stop);
+        return new(lists);
     }
 
     public async Task<List<(ImapData Flags, string Separator, string Name)>> ListAsync(string verb, CancellationToken stop)
@@ -177,11 +172,22 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
         && now.UidNext == earlier.UidNext
         && messages == earlier.Messages.Count;
 
+    // The first and the last year are left out, so that zones do not matter.
+    private static bool IsOdd(string? date) =>
+        date?.Split('-', 3) is [_, _, { Length: > 4 } rest] && int.TryParse(rest.AsSpan(0, 4), CultureInfo.InvariantCulture, out var year)
+        && year is < 1971 or > 2037;
+
     // The NUL keeps this apart from every digest of a content.
     private static UInt128 DigestOf(string guid, uint size, IncrementalHash sha256)
     {
         sha256.AppendData(Encoding.Latin1.GetBytes($"\0{guid} {size}"));
         return BinaryPrimitives.ReadUInt128BigEndian(sha256.GetHashAndReset());
+    }
+
+    private Task<ImapResponse> CloseAsync(CancellationToken stop)
+    {
+        imap.OpenedBy = null;
+        return imap.RunAsync("CLOSE", stop);
     }
 
     private string SharedTextOf(IReadOnlyList<ImapData> flags)
@@ -201,7 +207,7 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
     {
         ImapData? status = null;
         var answer = await imap.RunAsync($"STATUS {Quote(name)} ({items})", "STATUS", data => status = data is [_, var list] ? list : status, stop);
-        if (answer.Status == "NO" && !(await ListAsync("LIST", stop)).Exists(line => line.Name == name))
+        if (answer.Status == "NO" && IsMissing(name, answer, await ListAsync("LIST", stop)))
         {
             return null;
         }
@@ -219,6 +225,12 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
         }
 
         var folder = new Folder(name, path, status.NumberOf("UIDVALIDITY"), status.NumberOf("UIDNEXT"), ModSeqOf(status.ValueOf("HIGHESTMODSEQ")), []);
+        if (Skipped.Count > 0)
+        {
+            var own = Skipped.Where(mail => (mail.Folder.Name, mail.Folder.UidValidity) == (name, folder.UidValidity));
+            folder = folder with { Skipped = [.. own.Select(mail => mail.Uid).Order()] };
+        }
+
         if (!withMessages || status.NumberOf("MESSAGES") == 0)
         {
             return folder;
@@ -231,8 +243,28 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
 
         await ExamineAsync(folder, stop);
         var messages = await ListMessagesAsync(folder, status.NumberOf("MESSAGES"), hasGuids, stop);
-        Require(await imap.RunAsync("CLOSE", stop), path);
+        Require(await CloseAsync(stop), path);
         return folder with { Messages = messages };
+    }
+
+    // After a backup, Dovecot lists a Maildir's parent like a folder, although it has made none. Its other refusals of STATUS have a code.
+    private bool IsMissing(string name, ImapResponse refusal, List<(ImapData Flags, string Separator, string Name)> listed)
+    {
+        var saysMissing = refusal.Code.Equals("NONEXISTENT", StringComparison.OrdinalIgnoreCase) || (hasGuids && refusal.Code.Length == 0);
+        var isParent = listed.Exists(line => line.Separator.Length > 0 && line.Name.StartsWith(name + line.Separator, StringComparison.Ordinal));
+        return !listed.Exists(line => line.Name == name) || (saysMissing && isParent && name != "INBOX");
+    }
+
+    // Even the size of a damaged message may be too much to ask.
+    private static IEnumerable<string> UidSetsOf(Folder folder)
+    {
+        if (folder.Skipped.Count == 0)
+        {
+            return ["1:*"];
+        }
+
+        List<uint> gaps = [0, .. folder.Skipped, folder.UidNext];
+        return gaps.Zip(gaps.Skip(1)).Where(gap => gap.First + 1 < gap.Second).Select(gap => $"{gap.First + 1}:{gap.Second - 1}");
     }
 
     private async Task<List<Message>> ListMessagesAsync(Folder folder, uint expected, bool withGuids, CancellationToken stop)
@@ -240,15 +272,25 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
         var messages = new List<Message>((int)Math.Min(expected, MaxReserved));
         using var sha256 = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var wanted = $"UID FLAGS RFC822.SIZE {(withGuids ? "X-GUID" : "INTERNALDATE")}{(ListsModSeqs && folder.HighestModSeq > 0 ? " MODSEQ" : "")}";
-        var answer = await imap.RunAsync($"UID FETCH 1:* ({wanted})", "FETCH", Take, stop);
-        if (answer.Status == "BAD" && withGuids)
+        try
         {
-            return await ListMessagesAsync(folder, expected, withGuids: false, stop);
-        }
+            foreach (var uids in UidSetsOf(folder))
+            {
+                var answer = await imap.RunAsync($"UID FETCH {uids} ({wanted})", "FETCH", Take, stop);
+                if (answer.Status == "BAD" && withGuids)
+                {
+                    return await ListMessagesAsync(folder, expected, withGuids: false, stop);
+                }
 
-        if (!TellsOfExpunge(answer))
+                if (!TellsOfExpunge(answer))
+                {
+                    Require(answer, "the list of messages");
+                }
+            }
+        }
+        catch (MoveException exception)
         {
-            Require(answer, folder.Path);
+            throw new MoveException($"{PrintableText.Of(folder.Path)}: {exception.Message}", exception) { Cause = MoveCauses.Copy };
         }
 
         messages.Sort((left, right) => left.Uid.CompareTo(right.Uid));
@@ -266,6 +308,7 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
                 {
                     Guid = guid is null or "" or "NIL" ? 0 : DigestOf(guid, size, sha256),
                     Date = items.ValueOf("INTERNALDATE")?.GetHashCode(StringComparison.Ordinal) ?? 0,
+                    HasOddDate = IsOdd(items.ValueOf("INTERNALDATE")),
                 });
             }
         }

@@ -5,7 +5,7 @@ using MailProxy.Protocols.Sieve;
 namespace MailProxy.ForeignStores.Clients;
 
 /// <summary>Reads and writes a user's Sieve scripts (RFC 5804).</summary>
-internal sealed class SieveClient(StoreWire wire) : IAsyncDisposable
+internal sealed class SieveClient(StoreWire wire) : IKeptSession
 {
     // Dovecot's default for the size of a script is 1 MiB.
     private static readonly SieveLimits Limits = new(Octets: 2 * 1024 * 1024, Tokens: 16);
@@ -41,6 +41,10 @@ internal sealed class SieveClient(StoreWire wire) : IAsyncDisposable
 
     /// <param name="name">Empty for none.</param>
     public Task ActivateAsync(string name, CancellationToken stop) => RequireAsync($"SETACTIVE {Literal(name)}", stop);
+
+    public Task<bool> TryRestAsync(CancellationToken stop) => Task.FromResult(!wire.IsBroken);
+
+    public async Task<bool> AnswersAsync(CancellationToken stop) => (await RunAsync("NOOP", stop)).Refusal is null;
 
     public ValueTask DisposeAsync() => wire.CloseAsync(stop => RunAsync("LOGOUT", stop));
 

@@ -8,17 +8,21 @@ using MailProxy.Transport.Tls;
 namespace MailProxy.ForeignStores.Clients;
 
 /// <summary>Logs in at stores with the settings of a proxy.</summary>
-/// <param name="master">Reads the proxies' account; null if there is none.</param>
+/// <param name="master">Reads the proxies' account at a store; null if there is none.</param>
 /// <param name="signer">Makes the signer of the proxies' tokens; null if there is no key.</param>
 internal sealed class StoreLogins(
-    StoreLegOptions options, StoreTlsIdentity tls, Func<MasterAccount?> master, Func<IStoreTokenSigner?> signer, TimeSpan patience, TimeProvider time)
+    StoreLegOptions options, StoreTlsIdentity tls, Func<string, MasterAccount?> master, Func<IStoreTokenSigner?> signer, TimeSpan patience,
+    TimeProvider time)
 {
     /// <summary>Opens the connections. Null for TCP.</summary>
     public IMailTransport? Network { get; init; }
 
     /// <summary>True if the proxies pass on the user's own password or token, so that no command can log in.</summary>
-    public bool NeedsUsersSecret(StoreNode store) => store.Login is { } login
-        ? login is "password" or "bearer" : options.Login is StoreLoginMethod.Password or StoreLoginMethod.Bearer;
+    public bool NeedsUsersSecret(StoreNode store) =>
+        StoreLoginMethods.ForCommands(store, options) is StoreLoginMethod.Password or StoreLoginMethod.Bearer;
+
+    /// <summary>Returns the name of the proxies' account if they name the user as its authorization identity. Otherwise null.</summary>
+    public string? MasterUserAt(StoreNode store) => StoreLoginMethods.ForCommands(store, options) == StoreLoginMethod.Master ? master(store.Id)?.User : null;
 
     /// <exception cref="MoveException">The login failed.</exception>
     public async Task<StoreWire> LogInAsync(StoreNode store, MailProtocol protocol, string user, CancellationToken cancellationToken)
@@ -29,17 +33,17 @@ internal sealed class StoreLogins(
         {
             var tokens = signer();
             using var owned = tokens as IDisposable;
-            var login = new OperatorLogin(Network ?? new PortableTransport(time), options, tls, master(), tokens);
+            var login = new OperatorLogin(Network ?? new PortableTransport(time), options, tls, master(store.Id), tokens);
             return new StoreWire(await login.LogInAsync(store, protocol, user, either.Token), time);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new MoveException($"no answer within {patience.TotalSeconds:0.#} s");
+            throw new MoveException($"no answer within {patience.TotalSeconds:0.#} s") { Cause = MoveCauses.Login };
         }
         catch (Exception exception) when (
             exception is IOException or UnauthorizedAccessException or CertificateFileException or SocketException or ConnectionAbortedException)
         {
-            throw new MoveException(PrintableText.Of(exception.Message), exception);
+            throw new MoveException(PrintableText.Of(exception.Message), exception) { Cause = MoveCauses.Login };
         }
     }
 

@@ -14,6 +14,8 @@ internal sealed class StoreWire(ConnectionContext connection, TimeProvider time)
     private readonly CancellationTokenSource _silence = new(Timeout.InfiniteTimeSpan, time);
     private bool _isBroken;
 
+    public bool IsBroken => _isBroken;
+
     public delegate ReadStatus Reader<T>(in ReadOnlySequence<byte> buffer, out T? value, out SequencePosition end);
 
     /// <param name="text">One character for each octet.</param>

@@ -12,7 +12,8 @@ internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
         await live.DigestAsync(mail, stop);
         var byFolder = mail.ToLookup(one => one.Folder.Name);
         var folders = mailbox.Folders.Select(folder => new LiveFolder(
-            folder.Path, folder.UidValidity, folder.UidNext, byFolder[folder.Name].ToDictionary(one => one.Uid, one => one.Digest)));
+            folder.Path, folder.UidValidity, folder.UidNext,
+            byFolder[folder.Name].Select(one => (one.Uid, one.Digest)).Concat(folder.Skipped.Select(uid => (uid, UInt128.Zero))).ToDictionary()));
         var scripts = await live.ReadScriptsAsync(stop) ?? Scripts.None;
         return new(live.Node.Id, [.. folders], [.. scripts.All.Select(script => script.Digest)]) { IsOldCopy = mailbox.Mark is not null };
     }
@@ -126,7 +127,7 @@ internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
     // A look by IMAP would create an INBOX, which a later move to this store must replace.
     private static async Task<OldCopy> ReadAsync(Account account, CancellationToken stop)
     {
-        if (account.Doveadm is { } doveadm && await DovecotUsers.CountAsync(doveadm, account.Name, stop) is { } counts && counts.Values.Sum() == 0)
+        if (account.Doveadm is not null && await DovecotUsers.CountAsync(account, stop) is { } counts && counts.Values.Sum() == 0)
         {
             return OldCopy.Empty(account);
         }

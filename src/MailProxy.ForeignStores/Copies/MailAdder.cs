@@ -143,7 +143,7 @@ internal sealed class MailAdder(Account live, ImapSession session, Mailbox mailb
 
     private async Task<string> FindFolderAsync(Folder folder, CancellationToken stop)
     {
-        if (mailbox.WithoutMark().CopyOf(folder) is { } copy)
+        if (FolderPlan.CopyOf(folder, mailbox.WithoutMark()) is { } copy)
         {
             return copy.Name;
         }

@@ -42,12 +42,50 @@ internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideW
         return await Deletions.MirrorAsync(copy.Doveadm!, parameters, stop);
     }
 
+    /// <summary>Gives an INBOX that has used no UID the ids and the mail of the live one.</summary>
+    public async Task<DoveadmAnswer> AdoptInboxAsync(Review review, JsonObject parameters, CancellationToken stop)
+    {
+        RequireReasonsForAll(review);
+        await RequireRightAsync(stop);
+
+        // If the UIDVALIDITYs differ, sync may give the live INBOX that of the copy.
+        var live = review.LiveMailbox.Inbox ?? throw new MoveException($"{review.Live.Node.Id} shows no INBOX");
+        var validity = live.UidValidity.ToString(CultureInfo.InvariantCulture);
+        await copy.Doveadm!.RequireAsync("mailboxUpdate", new() { ["user"] = copy.Name, ["mailbox"] = "INBOX", ["uidValidity"] = validity }, stop);
+        parameters["mailbox"] = "INBOX";
+        return await Deletions.SyncAsync(copy.Doveadm!, parameters, isLong: true, stop);
+    }
+
+    /// <summary>Lets a Dovecot log in at another store, to copy a folder whose name and GUID neither has.</summary>
+    public static Task<DoveadmAnswer> TryPathAsync(Account target, string destination, CancellationToken stop)
+    {
+        var guid = $"{Guid.NewGuid():N}";
+        JsonObject parameters = new()
+        {
+            ["user"] = target.Name,
+            ["reverseSync"] = true,
+            ["mailbox"] = $"{Probes.Name}-{guid}",
+            ["mailboxGuid"] = guid,
+            ["destination"] = new JsonArray(destination),
+        };
+        return Deletions.SyncAsync(target.Doveadm!, parameters, isLong: false, stop);
+    }
+
+    /// <summary>Makes the copy forget which folders were deleted there.</summary>
+    public async Task ForgetDeletedFoldersAsync(Review review, CancellationToken stop)
+    {
+        await RequireRightAsync(stop);
+        await copy.EndSessionsAsync();
+        await Deletions.DeleteFolderLogAsync(copy, review.Copy.Mailbox.Prefix, stop);
+    }
+
     /// <summary>Empties the INBOX, and makes Dovecot forget its UIDs. Returns false if it is no Maildir.</summary>
     public async Task<bool> TryResetInboxAsync(Review review, CancellationToken stop)
     {
         RequireReasonsForAll(review);
         await RequireRightAsync(stop);
-        return await Deletions.TryResetInboxAsync(copy.Doveadm!, copy.Name, review.Copy.Mailbox.Inbox?.UidNext ?? 1, stop);
+        await copy.EndSessionsAsync();
+        return await Deletions.TryResetInboxAsync(copy, review.Copy.Mailbox.Inbox?.UidNext ?? 1, stop);
     }
 
     /// <summary>Deletes a folder with all its mail, or nothing.</summary>

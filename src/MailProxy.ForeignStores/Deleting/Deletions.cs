@@ -9,8 +9,17 @@ internal static class Deletions
     private static readonly string[] InboxFiles =
         ["dovecot-uidlist", "dovecot.index", "dovecot.index.log", "dovecot.index.log.2", "dovecot.index.cache"];
 
+    private static readonly string[] FolderLogs = ["dovecot.mailbox.log", "dovecot.mailbox.log.2"];
+
     public static Task<DoveadmAnswer> MirrorAsync(Doveadm doveadm, JsonObject parameters, CancellationToken stop) =>
         doveadm.RunAsync("backup", parameters, stop, isLong: true);
+
+    /// <summary>Copies in one direction. Unlike <c>backup</c>, this gives a folder the other store's ids, instead of deleting it.</summary>
+    public static Task<DoveadmAnswer> SyncAsync(Doveadm doveadm, JsonObject parameters, bool isLong, CancellationToken stop)
+    {
+        parameters["onewaySync"] = true;
+        return doveadm.RunAsync("sync", parameters, stop, isLong);
+    }
 
     public static Task FreeRoomAsync(Doveadm doveadm, string user, CancellationToken stop) =>
         doveadm.RequireAsync("purge", new() { ["user"] = user }, stop);
@@ -71,19 +80,12 @@ internal static class Deletions
     /// and then fails for good.
     /// </summary>
     /// <param name="uidNext">Messages from this UID on stay.</param>
-    public static async Task<bool> TryResetInboxAsync(Doveadm doveadm, string user, uint uidNext, CancellationToken stop)
+    public static async Task<bool> TryResetInboxAsync(Account account, uint uidNext, CancellationToken stop)
     {
-        var folders = new HashSet<string>();
-        foreach (var type in new[] { "control", "index" })
-        {
-            var answer = await doveadm.RunAsync("mailboxPath", new() { ["user"] = user, ["type"] = type, ["mailbox"] = new JsonArray("INBOX") }, stop);
-            if (answer.Rows is JsonArray and [{ } row] && $"{row["path"]}" is ['/', ..] path)
-            {
-                folders.Add(path);
-            }
-        }
-
-        if (!(await FindFilesAsync(doveadm, folders, stop)).Exists(file => file.EndsWith(InboxFiles[0], StringComparison.Ordinal)))
+        var (doveadm, files, user) = (account.Doveadm!, account.Files!, account.Name);
+        HashSet<string> folders = [.. await files.PathsAsync("control", ["INBOX"], stop), .. await files.PathsAsync("index", ["INBOX"], stop)];
+        folders.RemoveWhere(path => !path.StartsWith('/'));
+        if (!(await FindFilesAsync(files, folders, InboxFiles, stop)).Exists(file => file.EndsWith(InboxFiles[0], StringComparison.Ordinal)))
         {
             return false;
         }
@@ -94,21 +96,41 @@ internal static class Deletions
             await doveadm.RequireAsync("expunge", new() { ["user"] = user, ["query"] = query }, stop);
         }
 
-        var files = new JsonArray([.. (await FindFilesAsync(doveadm, folders, stop)).Select(file => (JsonNode)file)]);
-        await doveadm.RequireAsync("fsDelete", DovecotUsers.InFileSystem(files), stop);
+        await DeleteFilesAsync(account, folders, InboxFiles, stop);
         return true;
+    }
+
+    /// <summary>Deletes the log in which Dovecot notes deleted folders. Only dsync reads it, and a mirror does not need it.</summary>
+    public static async Task DeleteFolderLogAsync(Account account, string prefix, CancellationToken stop)
+    {
+        // The mark is at the top level, so its index shows where those of all folders lie.
+        if (await account.Files!.PathsAsync("index", [prefix + OldCopy.Mark], stop) is [['/', ..] path])
+        {
+            var end = path.LastIndexOf("/mailboxes/", StringComparison.Ordinal);
+            await DeleteFilesAsync(account, [path[..(end > 0 ? end : path.LastIndexOf('/'))]], FolderLogs, stop);
+        }
+    }
+
+    private static async Task DeleteFilesAsync(Account account, HashSet<string> folders, string[] names, CancellationToken stop)
+    {
+        var paths = new JsonArray([.. (await FindFilesAsync(account.Files!, folders, names, stop)).Select(file => (JsonNode)file)]);
+        if (paths.Count > 0 && (await account.Files!.RunAsync("fsDelete", new() { ["path"] = paths }, stop)).Exit is not 0 and var exit)
+        {
+            throw new MoveException($"{account.Node.Id}: doveadm fs delete ended with {exit}. See Dovecot's log");
+        }
     }
 
     private static async Task<bool> TryRenameAsync(ImapSession session, string from, string to, CancellationToken stop) =>
         (await session.Imap.RunAsync($"RENAME {Quote(from)} {Quote(to)}", stop)).Status == "OK";
 
-    private static async Task<List<string>> FindFilesAsync(Doveadm doveadm, HashSet<string> folders, CancellationToken stop)
+    private static async Task<List<string>> FindFilesAsync(DovecotFiles files, HashSet<string> folders, string[] names, CancellationToken stop)
     {
         var present = new List<string>();
         foreach (var folder in folders)
         {
-            var files = (await doveadm.RunAsync("fsIter", DovecotUsers.InFileSystem($"{folder}/"), stop)).Rows as JsonArray ?? [];
-            present.AddRange(files.Select(file => $"{file?["path"]}").Where(InboxFiles.Contains).Select(file => $"{folder}/{file}"));
+            var answer = await files.RunAsync("fsIter", new() { ["path"] = $"{folder}/" }, stop);
+            var rows = answer.Rows as JsonArray ?? throw new MoveException($"doveadm fs iter ended with {answer.Exit}. See Dovecot's log");
+            present.AddRange(rows.Select(file => $"{file?["path"]}").Where(names.Contains).Select(file => $"{folder}/{file}"));
         }
 
         return present;

@@ -4,7 +4,7 @@ namespace MailProxy.ForeignStores.Deleting;
 /// <param name="record">Null if the copy has none.</param>
 internal sealed class Fates(Mailbox live, CopyRecord? record)
 {
-    private readonly Dictionary<string, (uint UidNext, HashSet<uint> Uids)?> _originals = [];
+    private readonly Dictionary<string, (uint UidNext, HashSet<uint> Uids, IReadOnlyList<uint> Skipped)?> _originals = [];
 
     /// <summary>True if a pass may have copied mail since the record was made.</summary>
     public bool IsRecordBehind { get; init; }
@@ -25,6 +25,12 @@ internal sealed class Fates(Mailbox live, CopyRecord? record)
         }
 
         var original = OriginalOf(mail.Folder);
+        if (original?.Skipped.Contains(mail.Uid) == true)
+        {
+            // This may be the last copy that can be read.
+            return Fate.Unsure;
+        }
+
         var isExpunged = original is { } folder && mail.Uid < folder.UidNext && !folder.Uids.Contains(mail.Uid);
         if (record is null || record.IsLate(mail))
         {
@@ -64,13 +70,13 @@ internal sealed class Fates(Mailbox live, CopyRecord? record)
         return isContinued && !IsRouteOutdated && record!.WasCopied(script) ? Fate.Deleted : Fate.Unsure;
     }
 
-    private (uint UidNext, HashSet<uint> Uids)? OriginalOf(Folder copy)
+    private (uint UidNext, HashSet<uint> Uids, IReadOnlyList<uint> Skipped)? OriginalOf(Folder copy)
     {
         if (!_originals.TryGetValue(copy.Name, out var original))
         {
-            if (live.CopyOf(copy) is { } folder && folder.UidValidity == copy.UidValidity)
+            if (FolderPlan.CopyOf(copy, live) is { } folder && folder.UidValidity == copy.UidValidity)
             {
-                original = (folder.UidNext, [.. folder.Messages.Select(message => message.Uid)]);
+                original = (folder.UidNext, [.. folder.Messages.Select(message => message.Uid)], folder.Skipped);
             }
 
             _originals[copy.Name] = original;

@@ -165,6 +165,7 @@ internal sealed class TwoCopies(Account copy, Account live, MoveContext context,
         {
             // The folder comes first. If two indexes have one mdbox, a new message could harm the other's files.
             await copy.ByImapAsync(session => session.CreateAsync(mailbox.Prefix + Probes.Name, stop), stop);
+            await live.EndSessionsAsync();
             if (!ShowsFolder(await live.ReadAsync(stop, withMessages: false)))
             {
                 await copy.ByImapAsync(inInbox, stop);
@@ -178,6 +179,7 @@ internal sealed class TwoCopies(Account copy, Account live, MoveContext context,
 
     private async Task LookAsync(Func<Mailbox, bool> showsInInbox, bool waits, CancellationToken stop)
     {
+        await live.EndSessionsAsync();
         var now = await live.ReadAsync(stop);
         if (ShowsFolder(now) || showsInInbox(now))
         {

@@ -52,7 +52,7 @@ internal sealed class DovecotLooks(Doveadm doveadm, string store)
             fields.Add((JsonNode)"vsize");
         }
 
-        return ("mailboxStatus", new() { ["user"] = look.Login, ["field"] = fields, ["mailboxMask"] = new JsonArray("*") });
+        return ("mailboxStatus", new() { ["user"] = look.Login, ["field"] = fields, ["mailboxMask"] = DovecotUsers.AllFolders() });
     }
 
     private StoreMail Failed() => new(store) { Doubt = _lastFailure };

@@ -3,12 +3,15 @@ using System.Text.Json.Nodes;
 namespace MailProxy.ForeignStores.Targets;
 
 /// <summary>Runs <c>doveadm backup</c> at the new store until it succeeds. It goes on there when the caller has gone.</summary>
-internal sealed class DovecotMirror(Account source, Account target, Doveadm doveadm, MirrorCheck check, TextWriter output, TimeProvider time)
+internal sealed class DovecotMirror(
+    Account source, Account target, Doveadm doveadm, MirrorCheck check, DovecotFitness fitness, TextWriter output, TimeProvider time)
 {
     // A backup waits only this long for the user's lock. So one whose caller has gone either runs, which makes ours wait, or gives up soon.
     public const int LockSeconds = 1;
 
-    private const int RunAgain = 2;
+    /// <summary>The exit code if mail has changed during the copy.</summary>
+    public const int RunAgain = 2;
+
     private const int CannotDelete = 65;
     private const int Attempts = 4;
 
@@ -19,19 +22,38 @@ internal sealed class DovecotMirror(Account source, Account target, Doveadm dove
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(2);
 
     private bool _hasToldOfLock;
+    private bool _hasMirrored;
+
+    public static string DestinationOf(Account source)
+    {
+        var host = source.Node.Address.Contains(':', StringComparison.Ordinal) ? $"[{source.Node.Address}]" : source.Node.Address;
+        return source.Node.Candidates[0].Upkeep.Dsync is { } port ? $"tcps:{host}:{port}" : "imapc:";
+    }
 
     /// <summary>Returns the review that allowed the last attempt.</summary>
     public async Task<Review> RunAsync(bool isLast, Action<CopyProgress> progress, CancellationToken stop)
     {
         var began = time.GetTimestamp();
         var attempt = 1;
-        var hasReset = false;
-        var review = await check.PrepareAsync(stop);
+        var hasRepaired = false;
+        var review = await check.PrepareAsync(followsPass: false, stop);
         while (true)
         {
+            if (attempt > 1 || !_hasMirrored)
+            {
+                await SpareOldDsyncAsync(review, stop);
+            }
+
+            _hasMirrored = true;
             var since = time.GetUtcNow();
-            var backup = check.Gate.MirrorAsync(review, ParametersOf(review, isLast, attempt), stop);
-            var exit = await WatchAsync(backup, isLast ? null : progress, stop);
+            var hasInbox = isLast || check.IsInboxProven;
+            var backup = check.Gate.MirrorAsync(review, await ParametersOfAsync(review, hasInbox, attempt, stop), stop);
+            var exit = await ExplainAsync(WatchAsync(backup, isLast ? null : progress, stop), stop);
+            if (exit == 0 && hasInbox)
+            {
+                check.NoteInbox();
+            }
+
             if (exit == 0 || (exit == RunAgain && attempt >= Attempts))
             {
                 return review;
@@ -39,56 +61,115 @@ internal sealed class DovecotMirror(Account source, Account target, Doveadm dove
 
             var error = exit == RunAgain ? LoggedError.None : await ReadErrorAsync(since, stop);
             check.ForgetInbox();
-            review = await check.PrepareAsync(stop);
+            review = await check.PrepareAsync(followsPass: false, stop);
             if (error.IsLocked && time.GetElapsedTime(began) < LongestWait)
             {
                 await TellOfLockAsync();
                 continue;
             }
 
-            // No look may follow a reset, because it would give the INBOX a new id again.
-            if (exit == CannotDelete && !hasReset && await check.Gate.TryResetInboxAsync(review, stop))
+            if (exit == CannotDelete && !hasRepaired && await TryRepairInboxAsync(review, hasInbox, isLast ? null : progress, stop))
             {
-                hasReset = true;
+                hasRepaired = true;
+                review = hasInbox ? await check.PrepareAsync(followsPass: false, stop) : review;
             }
             else if (attempt >= Attempts)
             {
+                await fitness.RequirePathAsync(time, stop);
                 var why = error.Text.Length > 0 ? error.Text : ". See Dovecot's log";
-                throw new MoveException($"{target.Node.Id} could not copy: doveadm backup ended with {exit}{why}");
+                throw new MoveException($"{target.Node.Id} could not copy: doveadm backup ended with {exit}{why}") { Cause = MoveCauses.Copy };
             }
 
             attempt++;
         }
     }
 
-    public async Task<CopyProgress> WeighAsync(CancellationToken stop)
+    // The probe is a deleted folder too, so without this no move to a store that has an old copy would get through.
+    private async Task SpareOldDsyncAsync(Review review, CancellationToken stop)
+    {
+        var isAtRisk = review.Copy.Mailbox.Folders.Count > 0 && (await fitness.PlanAsync(review.LiveMailbox, stop)).TroublesOldDsync;
+        if (isAtRisk && (source.Doveadm is null || await source.Doveadm.VersionAsync(stop) == DovecotVersion.V23))
+        {
+            await check.Gate.ForgetDeletedFoldersAsync(review, stop);
+        }
+    }
+
+    // backup deletes a folder that has other ids than the old store's, and cannot do that with a Maildir's INBOX.
+    private async Task<bool> TryRepairInboxAsync(Review review, bool hasInbox, Action<CopyProgress>? progress, CancellationToken stop)
+    {
+        var isUnused = review.Copy.Mailbox.Inbox is not { UidNext: > 1 };
+        if (!hasInbox)
+        {
+            // dsync does not leave the INBOX out if it is a store's prefix. It may be touched only if it never had mail.
+            return isUnused && await AdoptAsync();
+        }
+
+        if (!isUnused && !await check.Gate.TryResetInboxAsync(review, stop))
+        {
+            return false;
+        }
+
+        return await AdoptAsync() || !isUnused;
+
+        async Task<bool> AdoptAsync()
+        {
+            var parameters = await ParametersOfAsync(review, hasInbox: true, Attempts, stop);
+            return await WatchAsync(check.Gate.AdoptInboxAsync(review, parameters, stop), progress, stop) is 0 or RunAgain;
+        }
+    }
+
+    // A wrong setting makes doveadm end without an answer, as a damaged or too large message may.
+    private async Task<int> ExplainAsync(Task<int> backup, CancellationToken stop)
+    {
+        try
+        {
+            return await backup;
+        }
+        catch (MoveException exception) when (exception.Cause == MoveCauses.Copy)
+        {
+            await fitness.RequirePathAsync(time, stop);
+            throw;
+        }
+    }
+
+    private async Task<CopyProgress> WeighAsync(CancellationToken stop)
     {
         var user = (await DovecotUsers.WeighAsync(doveadm, [target.Name], stop))[0];
         return new(user.Messages, user.Octets);
     }
 
-    private JsonObject ParametersOf(Review review, bool isLast, int attempt)
+    private async Task<JsonObject> ParametersOfAsync(Review review, bool hasInbox, int attempt, CancellationToken stop)
     {
         // A mark belongs to one store. The review has not looked into other people's folders.
-        List<string> excluded = [$"*{OldCopy.Mark}", .. review.LiveMailbox.Others.Union(review.Copy.Mailbox.Others).Select(Folder.Decode)];
-        if (!isLast && !check.IsInboxProven)
+        List<string> excluded = [$"*{OldCopy.Mark}", .. review.Copy.Mailbox.Others.Select(Folder.Decode)];
+        if (review.LiveMailbox.Others.Count > 0)
+        {
+            excluded.AddRange((await fitness.PlanAsync(review.LiveMailbox, stop)).ExcludedMasks());
+        }
+
+        if (!hasInbox)
         {
             excluded.Add("INBOX");
         }
 
-        var host = source.Node.Address.Contains(':', StringComparison.Ordinal) ? $"[{source.Node.Address}]" : source.Node.Address;
-        return new()
+        JsonObject parameters = new()
         {
             ["user"] = target.Name,
             ["reverseSync"] = true,
             ["lockTimeout"] = LockSeconds,
-            ["destination"] = new JsonArray(source.Node.Candidates[0].Upkeep.Dsync is { } port ? $"tcps:{host}:{port}" : "imapc:"),
-            ["excludeMailbox"] = new JsonArray([.. excluded.Select(name => (JsonNode)name)]),
+            ["destination"] = new JsonArray(DestinationOf(source)),
+            ["excludeMailbox"] = new JsonArray([.. excluded.Distinct().Select(name => (JsonNode)name)]),
 
             // Without this, doveadm skips a folder whose counters are the same at both stores, even if its messages are not.
             ["fullSync"] = true,
             ["timeout"] = attempt == 1 ? FirstStallSeconds : StallSeconds,
         };
+        if (source.Skipped.Count > 0)
+        {
+            parameters["syncFlags"] = $"-{DamageSearch.Keyword}";
+        }
+
+        return parameters;
     }
 
     private async Task TellOfLockAsync()

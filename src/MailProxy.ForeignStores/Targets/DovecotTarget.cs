@@ -5,11 +5,11 @@ namespace MailProxy.ForeignStores.Targets;
 /// <summary>A Dovecot that fetches a user's mail itself, as a mirror.</summary>
 /// <param name="isResumed">True if an earlier command may have left a <c>backup</c> running.</param>
 internal sealed class DovecotTarget(
-    Account source, Account target, Doveadm doveadm, MirrorCheck check, bool isResumed, TextWriter output, TimeProvider time) : ICopyTarget
+    Account source, Account target, Doveadm doveadm, MirrorCheck check, SieveTools tools, bool isResumed, TextWriter output, TimeProvider time)
+    : ICopyTarget
 {
     private static readonly TimeSpan Strays = TimeSpan.FromSeconds(DovecotMirror.LockSeconds + 2);
 
-    private readonly DovecotMirror _mirror = new(source, target, doveadm, check, output, time);
     private long? _firstPass;
     private Mailbox? _sourceBeforePass;
 
@@ -18,15 +18,25 @@ internal sealed class DovecotTarget(
 
     public IReadOnlyList<Script> CopiedScripts { get; private set; } = [];
 
+    public bool TakesScripts => target.HasSieve;
+
+    public bool IsCaughtUp { get; private set; }
+
+    private DovecotFitness Fitness => field ??= new(source, target, doveadm, IsNative ? CopyWay.Dsync : CopyWay.Imapc);
+
+    private DovecotMirror Mirror => field ??= new(source, target, doveadm, check, Fitness, output, time);
+
     public Task<string?> FindObstacleAsync(MoveRecord move, CancellationToken stop) => check.FindObstacleAsync(stop);
 
-    public async Task<IReadOnlyList<string>> ForetellAsync(Mailbox mail, Scripts? scripts, CancellationToken stop)
+    public Task<FolderPlan> PlanAsync(Mailbox mail, CancellationToken stop) => Fitness.PlanAsync(mail, stop);
+
+    public Task TryPathAsync(Mailbox mail, bool isShared, CancellationToken stop) => Fitness.TryPathAsync(mail, isShared, time, stop);
+
+    public Task<string?> SettingForUidlsAsync(string? format, CancellationToken stop) => Fitness.SettingForUidlsAsync(format, stop);
+
+    public async Task<IReadOnlyList<MoveNote>> ForetellAsync(FolderPlan plan, Scripts? scripts, CancellationToken stop)
     {
-        // Maildir++ has dots between the levels. Without the plugin listescape, Dovecot replaces the dots in names.
-        var probe = await doveadm.RunAsync("mailboxPath", new() { ["user"] = target.Name, ["mailbox"] = new JsonArray("a.b") }, stop);
-        var losesDots = probe.Rows is JsonArray and [{ } row] && $"{row["path"]}".EndsWith("/.a.b", StringComparison.Ordinal);
-        var (prefix, separator) = await target.ByImapAsync(session => session.ReadNamingAsync(stop), stop);
-        List<string> notes = [.. Forecast.OfNames(mail, prefix, separator, path => losesDots && path.Contains('.', StringComparison.Ordinal))];
+        var notes = await Fitness.ForetellAsync(plan, stop);
         if (scripts is null or { All.Count: 0 })
         {
             return notes;
@@ -38,7 +48,7 @@ internal sealed class DovecotTarget(
         }
         else if (!IsNative)
         {
-            notes.Add($"Sieve scripts are not copied, because {target.Node.Id} registers no port for them.");
+            notes.Add(new(MoveCauses.Scripts, $"Sieve scripts are not copied, because {target.Node.Id} registers no port for them."));
         }
 
         return notes;
@@ -49,21 +59,23 @@ internal sealed class DovecotTarget(
         _firstPass ??= time.GetTimestamp();
         if (!isLast)
         {
-            await _mirror.RunAsync(isLast, progress, stop);
-            progress(await _mirror.WeighAsync(stop));
+            await Mirror.RunAsync(isLast, progress, stop);
 
             // Most messages are looked at now, and not while the user is on hold.
-            await check.PrepareAsync(stop);
+            var after = await check.PrepareAsync(followsPass: true, stop);
+            progress(new(after.Copy.Mail.Count, after.Copy.Mail.Sum(mail => mail.Message.Size)));
+            IsCaughtUp = after.LiveMailbox.WithoutMark().Folders.All(
+                folder => folder.Messages is not [.., var newest] || FolderPlan.CopyOf(folder, after.Copy.Mailbox)?.UidNext > newest.Uid);
             return;
         }
 
         await OutlastStraysAsync(_firstPass.Value, progress, stop);
-        var review = await _mirror.RunAsync(isLast, progress, stop);
+        var review = await Mirror.RunAsync(isLast, progress, stop);
         _sourceBeforePass = IsNative ? review.LiveMailbox : null;
         await RemoveMarkAsync(review, stop);
-        if (target.HasSieve && await source.ReadScriptsAsync(stop) is { } scripts)
+        if (target.HasSieve)
         {
-            CopiedScripts = await target.BySieveAsync(sieve => CopyScriptsAsync(sieve, scripts, stop), stop);
+            await CopyScriptsAsync(await PlanAsync(review.LiveMailbox.WithoutMark(), stop), stop);
         }
     }
 
@@ -81,6 +93,11 @@ internal sealed class DovecotTarget(
         if (difference is null && await Matching.FindUnpairedAsync(source, mail, target, copy.AllMail(), stop) is [var other, ..])
         {
             difference = MailboxComparison.OfContent(other);
+        }
+
+        if (difference is null)
+        {
+            await CreateParentsAsync(copy, stop);
         }
 
         return new(original, mail, difference);
@@ -126,14 +143,15 @@ internal sealed class DovecotTarget(
         return session.ReadAsync(withMessages: true, stop);
     }
 
-    private async Task<List<string>> ForetellScriptsAsync(SieveClient sieve, Scripts scripts, CancellationToken stop)
+    private async Task<List<MoveNote>> ForetellScriptsAsync(SieveClient sieve, Scripts scripts, CancellationToken stop)
     {
-        var notes = new List<string>();
-        foreach (var script in scripts.All)
+        var notes = new List<MoveNote>();
+        foreach (var script in scripts.All.Where(script => !ScriptPlan.IsKeptOriginal(script, scripts)))
         {
             if (await sieve.CheckAsync(script, stop) is { } why)
             {
-                notes.Add(Forecast.OfScript(script.Name, target.Node.Id, why));
+                var note = Forecast.OfScript(script.Name, target.Node.Id, why);
+                notes.Add(IsNative ? note : note with { Text = $"{note.Text} It is not copied." });
             }
         }
 
@@ -148,7 +166,7 @@ internal sealed class DovecotTarget(
             return;
         }
 
-        await _mirror.RunAsync(isLast: true, progress, stop);
+        await Mirror.RunAsync(isLast: true, progress, stop);
         var rest = Strays - time.GetElapsedTime(firstPass);
         if (rest > TimeSpan.Zero)
         {
@@ -163,6 +181,25 @@ internal sealed class DovecotTarget(
             && await target.ByImapAsync(session => check.Gate.DeleteFolderAsync(session, review, mark, stop), stop) != Removal.Done)
         {
             throw new MoveException($"the folder {OldCopy.Mark} at {target.Node.Id} could not be deleted");
+        }
+    }
+
+    // Otherwise mail programs would show folders that they cannot open.
+    private async Task CreateParentsAsync(Mailbox copy, CancellationToken stop)
+    {
+        foreach (var name in copy.FalseParents)
+        {
+            await target.ByImapAsync(session => session.Imap.RunAsync($"CREATE {ImapClient.Quote(name)}", stop), stop);
+        }
+    }
+
+    private async Task CopyScriptsAsync(FolderPlan plan, CancellationToken stop)
+    {
+        if (await source.HandWritten.ReadWithOthersAsync(plan, warn: null, stop) is { } scripts)
+        {
+            var copy = scripts.All.Count == 0 ? null : await target.ReadAsync(stop, withMessages: false);
+            var wanted = new ScriptPlan(scripts, plan, copy, tools).Wanted;
+            CopiedScripts = (await target.BySieveAsync(sieve => CopyScriptsAsync(sieve, wanted, stop), stop)).FindAll(scripts.Has);
         }
     }
 
@@ -207,7 +244,7 @@ internal sealed class DovecotTarget(
         var hasRaised = false;
         foreach (var folder in original.Folders)
         {
-            var copy = copies.CopyOf(folder);
+            var copy = FolderPlan.CopyOf(folder, copies);
             if (copy?.UidValidity != folder.UidValidity || (copy.HighestModSeq >= folder.HighestModSeq && copy.UidNext >= folder.UidNext))
             {
                 continue;

@@ -6,11 +6,26 @@ internal interface ICopyTarget
     /// <summary>The scripts that the last pass has copied, octet for octet.</summary>
     IReadOnlyList<Script> CopiedScripts { get; }
 
+    /// <summary>False if this process cannot write scripts there.</summary>
+    bool TakesScripts { get; }
+
+    /// <inheritdoc cref="IStoreMover.IsCaughtUp"/>
+    bool IsCaughtUp { get; }
+
     /// <summary>Returns a sentence if the store has mail that the move would delete, or is not where the move's record says. Changes no mail.</summary>
     Task<string?> FindObstacleAsync(MoveRecord move, CancellationToken stop);
 
-    /// <summary>Says what will not be kept, and what the user will notice.</summary>
-    Task<IReadOnlyList<string>> ForetellAsync(Mailbox source, Scripts? scripts, CancellationToken stop);
+    Task<FolderPlan> PlanAsync(Mailbox source, CancellationToken stop);
+
+    /// <summary>Tries the connections and plugins that the copy needs. Changes no mail.</summary>
+    /// <param name="isShared">True if others have rights on one of the folders.</param>
+    Task TryPathAsync(Mailbox source, bool isShared, CancellationToken stop);
+
+    /// <summary>Says what this store will not keep. Throws if the move would fail.</summary>
+    Task<IReadOnlyList<MoveNote>> ForetellAsync(FolderPlan plan, Scripts? scripts, CancellationToken stop);
+
+    /// <summary>Returns the setting without which POP3 ids of this format change, or null.</summary>
+    Task<string?> SettingForUidlsAsync(string? format, CancellationToken stop);
 
     /// <summary>Brings the copy up to date. The last pass includes the Sieve scripts.</summary>
     Task PassAsync(bool isLast, Action<CopyProgress> progress, CancellationToken stop);

@@ -38,7 +38,8 @@ internal sealed class MirrorCheck
     }
 
     /// <summary>Gets what the gate needs for a pass: the proof of two copies, and a reason for each message.</summary>
-    public async Task<Review> PrepareAsync(CancellationToken stop)
+    /// <param name="followsPass">True right after a pass, whose process has compared the index of folders with the disk.</param>
+    public async Task<Review> PrepareAsync(bool followsPass, CancellationToken stop)
     {
         var isFirst = !_twoCopies.IsProven;
         Review review;
@@ -49,6 +50,11 @@ internal sealed class MirrorCheck
         }
         else
         {
+            if (!followsPass)
+            {
+                await _target.EndSessionsAsync();
+            }
+
             await ProveTwoCopiesAsync(stop);
             review = await ReviewAsync(stop);
             _hasSeenInbox = true;
@@ -86,6 +92,9 @@ internal sealed class MirrorCheck
 
     /// <summary>Call this after a failed pass, which may have left no INBOX.</summary>
     public void ForgetInbox() => _hasSeenInbox = false;
+
+    /// <summary>Call this after a pass that has copied the INBOX.</summary>
+    public void NoteInbox() => _hasSeenInbox = true;
 
     private static CopyRecord RecordOf(Review review)
     {
@@ -148,5 +157,5 @@ internal sealed class MirrorCheck
 
     // IMAP is not asked, because it would create an INBOX, which backup must then delete.
     private async Task<bool> IsDiskEmptyAsync(CancellationToken stop) =>
-        await DovecotUsers.CountAsync(_target.Doveadm!, _target.Name, stop) is { } counts && !counts.ContainsKey("INBOX") && counts.Values.Sum() == 0;
+        await DovecotUsers.CountAsync(_target, stop) is { } counts && !counts.ContainsKey("INBOX") && counts.Values.Sum() == 0;
 }

@@ -7,13 +7,15 @@ namespace MailProxy.ForeignStores.Targets;
 
 /// <summary>A reference store that gets a user's mail from this process, which reads it at any IMAP server.</summary>
 /// <param name="stores">Sends the steps that are the same as in a move between two reference stores.</param>
-/// <param name="scriptProblem">Returns why the store cannot run a Sieve script, or null.</param>
-internal sealed class ReferenceTarget(
-    Account source, MoveRecord of, MoveContext context, StoreApiMover stores, Func<string, string?> scriptProblem) : ICopyTarget
+internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext context, StoreApiMover stores, SieveTools tools) : ICopyTarget
 {
     // One request brings at most this much, so that it ends within the time limit of the store's API.
     private const int BatchMessages = 256;
     private const long BatchOctets = 32 * 1024 * 1024;
+
+    // A pass that brings less than this takes its time for other things than mail, and so would the next.
+    private const int FewMessages = 20;
+    private const long FewOctets = 1024 * 1024;
 
     private readonly UidlMatch _uidls = new(source);
 
@@ -28,6 +30,10 @@ internal sealed class ReferenceTarget(
 
     public IReadOnlyList<Script> CopiedScripts { get; private set; } = [];
 
+    public bool TakesScripts => true;
+
+    public bool IsCaughtUp { get; private set; }
+
     public async Task<string?> FindObstacleAsync(MoveRecord move, CancellationToken stop) => await AskAsync(client => client.GetAsync(of.User, stop)) switch
     {
         var state when state.ActivatedMove == move.Id => move.Step >= MoveStep.Activating && state.Serving != UserServing.Fenced
@@ -36,31 +42,49 @@ internal sealed class ReferenceTarget(
         _ => null,
     };
 
-    public Task<IReadOnlyList<string>> ForetellAsync(Mailbox mail, Scripts? scripts, CancellationToken stop)
+    public Task<FolderPlan> PlanAsync(Mailbox mail, CancellationToken stop) =>
+        Task.FromResult(new FolderPlan(mail, Naming.OfReferenceStore, CopyWay.Push));
+
+    // This process copies, and has reached both stores by now.
+    public Task TryPathAsync(Mailbox mail, bool isShared, CancellationToken stop) => Task.CompletedTask;
+
+    public Task<string?> SettingForUidlsAsync(string? format, CancellationToken stop) => Task.FromResult<string?>(null);
+
+    public async Task<IReadOnlyList<MoveNote>> ForetellAsync(FolderPlan plan, Scripts? scripts, CancellationToken stop)
     {
-        if (mail.Folders.FirstOrDefault(folder => StoreLimits.NameOf(folder.Path) is null) is { } odd)
+        if (scripts is not null && !StoreLimits.CanKeep(scripts.ToTexts()))
         {
-            throw new MoveException($"{of.To} cannot have a folder with the name '{PrintableText.Of(odd.Path)}'. Rename it first.");
+            throw new MoveException($"{of.User} has more or larger Sieve scripts than {of.To} can keep (docs/store-sieve.md). Delete some first.")
+            {
+                Cause = MoveCauses.Scripts,
+            };
         }
 
-        return scripts is not null && !StoreLimits.CanKeep(scripts.ToTexts())
-            ? throw new MoveException($"{of.User} has more or larger Sieve scripts than {of.To} can keep (docs/store-sieve.md). Delete some first.")
-            : Task.FromResult<IReadOnlyList<string>>(
-            [
-                .. Forecast.OfNames(mail, "", '/', _ => false),
-                .. from script in scripts?.All ?? []
-                   let why = scriptProblem(script.Text)
-                   where why is not null
-                   select Forecast.OfScript(script.Name, of.To, why),
-                .. from script in scripts?.All ?? []
-                   where !script.IsUtf8
-                   select $"The Sieve script '{PrintableText.Of(script.Name)}' is not UTF-8, and is read as ISO 8859-1. No purge deletes the original.",
-            ]);
+        var state = await AskAsync(client => client.GetAsync(of.User, stop));
+        List<MoveNote> notes = [.. Forecast.OfQuota(plan.Source, of.To, state.QuotaOctets, state.QuotaMessages)];
+        foreach (var script in scripts?.All ?? [])
+        {
+            if (!ScriptPlan.IsKeptOriginal(script, scripts!) && tools.ProblemOf(script.Text) is { } why)
+            {
+                notes.Add(Forecast.OfScript(script.Name, of.To, why));
+            }
+
+            if (!script.IsUtf8)
+            {
+                var name = PrintableText.Of(script.Name);
+                notes.Add(new(
+                    MoveCauses.Scripts,
+                    $"The Sieve script '{name}' is not UTF-8, and is read as ISO 8859-1. No purge deletes the original."));
+            }
+        }
+
+        return notes;
     }
 
     public async Task PassAsync(bool isLast, Action<CopyProgress> progress, CancellationToken stop)
     {
         await stores.DropOtherCopyAsync(of, stop);
+        var before = _copied;
         var removed = new Dictionary<ulong, uint[]>();
         var whole = await source.ByImapAsync(
             async session =>
@@ -78,13 +102,16 @@ internal sealed class ReferenceTarget(
             stop);
         var mail = whole.WithoutMark();
         var uidls = await ReadUidlsAsync(mail, stop);
-        var scripts = isLast ? await source.ReadScriptsAsync(stop) : null;
+        IsCaughtUp = _copied.Messages - before.Messages < FewMessages && _copied.Octets - before.Octets < FewOctets;
+        var plan = await PlanAsync(mail, stop);
+        var scripts = isLast ? await source.HandWritten.ReadWithOthersAsync(plan, warn: null, stop) : null;
         CopiedScripts = [.. (scripts ?? Scripts.None).All.Where(script => script.IsUtf8)];
+        scripts = scripts is null ? null : new ScriptPlan(scripts, plan, copy: null, tools).Wanted;
         _end = new(
             isLast ? of.Id : null, NamesOf(mail), [.. mail.Subscriptions.Select(StoreLimits.NameOf).OfType<string>()], removed,
             scripts?.ToTexts(), uidls)
         {
-            HasGaps = whole.Mark is not null,
+            HasGaps = whole.Mark is not null || source.Skipped.Count > 0,
         };
         var state = await AskAsync(client => client.EndPushAsync(of.User, of.Id, _end, stop));
         await stores.EndPassAsync(of, isLast, state.SetAside, stop);
@@ -285,7 +312,7 @@ internal sealed class ReferenceTarget(
             stop);
         if (!ImapClient.TellsOfExpunge(answer))
         {
-            ImapClient.Require(answer, $"{folder.Path}, from UID {wanted.Keys.DefaultIfEmpty().Min()}");
+            ImapClient.Require(answer, $"from UID {wanted.Keys.DefaultIfEmpty().Min()}");
         }
     }
 
@@ -301,7 +328,7 @@ internal sealed class ReferenceTarget(
         }
         catch (MoveException) when (content.Fault is { } fault)
         {
-            throw fault;
+            throw new MoveException($"{PrintableText.Of(folder.Path)}: {fault.Message}", fault) { Cause = MoveCauses.Copy };
         }
     }
 

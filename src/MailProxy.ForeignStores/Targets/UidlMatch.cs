@@ -64,8 +64,13 @@ internal sealed class UidlMatch(Account source)
 
         var kept = new KeptUidls(inbox.UidValidity, null, uidls.Distinct().Where(_known.ContainsKey).ToDictionary(uidl => _known[uidl]));
         var lost = Math.Min(uidls.Count - kept.ByUid!.Count, inbox.Messages.Count(message => !kept.ByUid.ContainsKey(message.Uid)));
-        return lost == 0 && kept.IsValid ? kept
-            : throw new MoveException(lost > 0 ? $"{lost} POP3 ids of {source.Node.Id} fit no message" : $"{source.Node.Id} has POP3 ids that RFC 1939 does not allow");
+        if (lost > 0)
+        {
+            var first = inbox.Messages.First(message => !kept.ByUid.ContainsKey(message.Uid)).Uid;
+            throw new MoveException($"{lost} POP3 ids of {source.Node.Id} fit no message, and UID {first} of INBOX has none");
+        }
+
+        return kept.IsValid ? kept : throw new MoveException($"{source.Node.Id} has POP3 ids that RFC 1939 does not allow");
     }
 
     private static string DigestOf(IEnumerable<string> header)

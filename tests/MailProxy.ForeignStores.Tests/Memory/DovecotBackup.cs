@@ -9,6 +9,21 @@ internal sealed class DovecotBackup(MemoryStore source, MemoryDovecot target, st
     public const int CannotDelete = 65;
     public const int TemporaryFailure = 75;
 
+    /// <summary>New messages with this keyword are not copied.</summary>
+    public string? SkippedKeyword { get; init; }
+
+    /// <summary><c>doveadm sync -1 -R -m INBOX</c>, which takes over the source's ids instead of deleting the folder.</summary>
+    public int SyncUnusedInbox()
+    {
+        if (target.Open(user, "INBOX").UidNext > 1)
+        {
+            throw new NotSupportedException("The Dovecot in memory has no model of a sync into an INBOX that has had mail.");
+        }
+
+        target.Disk.Delete(user, "INBOX");
+        return Mirror("INBOX", source.Open(user, "INBOX"), isFull: true);
+    }
+
     /// <summary>Returns the exit code.</summary>
     /// <param name="excluded">Masks of the folders that are left alone.</param>
     public int Run(bool isFull, string[] excluded)
@@ -72,6 +87,11 @@ internal sealed class DovecotBackup(MemoryStore source, MemoryDovecot target, st
         {
             if (!copy.Messages.TryGetValue(uid, out var kept))
             {
+                if (IsSkipped(message))
+                {
+                    continue;
+                }
+
                 if (source.Damaged.Contains(message.Body))
                 {
                     return TemporaryFailure;
@@ -87,6 +107,8 @@ internal sealed class DovecotBackup(MemoryStore source, MemoryDovecot target, st
         return 0;
     }
 
+    private bool IsSkipped(StoredMessage message) => message.Flags.Split(' ').Contains(SkippedKeyword);
+
     private static (uint, ulong, int) CountersOf(StoredFolder folder) => (folder.UidNext, folder.HighestModSeq, folder.Messages.Count);
 
     // True if a UID that the copy has given out stands for another message there, or for none.
@@ -96,7 +118,7 @@ internal sealed class DovecotBackup(MemoryStore source, MemoryDovecot target, st
         {
             var other = copy.Messages.GetValueOrDefault(uid);
             var isSame = isNative ? other?.Guid == message.Guid : other?.Header == message.Header;
-            if (!isSame)
+            if (!isSame && !IsSkipped(message))
             {
                 return true;
             }

@@ -120,8 +120,8 @@ internal abstract partial class LineServer(MemoryStore store) : PipeWriter, IDup
             return false;
         }
 
-        User = user;
-        _era = store.EraOf(user);
+        User = store.IgnoresAuthorizationIdentity ? parts[1] : user;
+        _era = store.EraOf(User);
         return true;
     }
 

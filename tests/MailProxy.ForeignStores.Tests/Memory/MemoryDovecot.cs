@@ -14,9 +14,15 @@ internal sealed class MemoryDovecot : MemoryStore
 
     private static readonly Dictionary<string, string[]> Parameters = new()
     {
-        ["backup"] = ["user", "reverseSync", "lockTimeout", "destination", "excludeMailbox", "fullSync", "timeout"],
+        ["backup"] = ["user", "reverseSync", "lockTimeout", "destination", "excludeMailbox", "fullSync", "timeout", "syncFlags"],
+        ["sync"] =
+        [
+            "user", "reverseSync", "lockTimeout", "destination", "excludeMailbox", "fullSync", "timeout", "syncFlags", "onewaySync", "mailbox",
+            "mailboxGuid",
+        ],
         ["expunge"] = ["user", "query"],
         ["fsDelete"] = ["fsDriver", "fsArgs", "path"],
+        ["fsGet"] = ["fsDriver", "fsArgs", "path"],
         ["fsIter"] = ["fsDriver", "fsArgs", "path"],
         ["fsIterDirs"] = ["fsDriver", "fsArgs", "path"],
         ["fsStat"] = ["fsDriver", "fsArgs", "path"],
@@ -24,7 +30,7 @@ internal sealed class MemoryDovecot : MemoryStore
         ["logErrors"] = ["since"],
         ["mailboxPath"] = ["user", "type", "mailbox"],
         ["mailboxStatus"] = ["user", "field", "totalSum", "mailboxMask"],
-        ["mailboxUpdate"] = ["user", "mailbox", "minNextUid", "minHighestModseq"],
+        ["mailboxUpdate"] = ["user", "mailbox", "minNextUid", "minHighestModseq", "uidValidity"],
         ["purge"] = ["user"],
         ["user"] = ["userMask", "field"],
     };
@@ -58,6 +64,12 @@ internal sealed class MemoryDovecot : MemoryStore
     public Func<string, string> NameOf { get; set; } = name => name;
 
     public string DoveadmPassword { get; set; } = Password;
+
+    /// <summary>The content of each user's file <c>.dovecot.sieve</c>, or null.</summary>
+    public string? HandWrittenScript { get; set; }
+
+    /// <summary>The commands that <c>doveadm_allowed_commands</c> lacks.</summary>
+    public string[] Forbidden { get; set; } = [];
 
     /// <summary>This many of the next backups find the user locked by another.</summary>
     public int LockedBackups { get; set; }
@@ -105,6 +117,11 @@ internal sealed class MemoryDovecot : MemoryStore
             return Error(0, "unknownMethod");
         }
 
+        if (Forbidden.Contains(command))
+        {
+            return Error(0, "unAuthorized");
+        }
+
         var user = NameOf($"{given["user"]}");
         if (given.Any(parameter => !known.Contains(parameter.Key)) || (known[0] == "user" && user.Length == 0))
         {
@@ -113,10 +130,13 @@ internal sealed class MemoryDovecot : MemoryStore
 
         return command switch
         {
-            "backup" when (bool?)given["reverseSync"] == true => BackUp(user, given),
+            "backup" or "sync" when (bool?)given["reverseSync"] == true => BackUp(user, given),
+            "fsGet" when $"{given["path"]}".EndsWith("/.dovecot.sieve", StringComparison.Ordinal) =>
+                HandWrittenScript is null ? Error(NotFound) : Rows(new { content = HandWrittenScript }),
             "expunge" when Texts(given["query"]) is ["mailbox", var folder, "uid", ['1', ':', .. var last]] => ExpungeUpTo(user, folder, Number(last)),
             "fsDelete" => DeleteFiles(Texts(given["path"])),
             "fsIter" when $"{given["path"]}".Split('/') is ["", "home", var owner, "mail", .. var rest] => ListFiles(owner, rest),
+            "fsIter" when $"{given["path"]}".Split('/') is ["", "home", _, ""] => HandWrittenScript is null ? Rows() : Rows(new { path = ".dovecot.sieve" }),
             "fsIterDirs" when $"{given["path"]}" == "/home/" =>
                 HiddenHomes is null ? Error(NotPossible) : Rows(Disk.Users.Keys.Except(HiddenHomes).Select(path => new { path })),
             "fsIterDirs" => ListFolders(Path.GetFullPath($"{given["path"]}")),
@@ -128,8 +148,8 @@ internal sealed class MemoryDovecot : MemoryStore
             "mailboxPath" when $"{given["type"]}" == "dir" =>
                 Rows(Texts(given["mailbox"]).Select(folder => new { path = PathOf(user, folder).Replace("/dbox-Mails", "", StringComparison.Ordinal) })),
             "mailboxPath" => Rows(Texts(given["mailbox"]).Select(folder => new { path = PathOf(user, folder) })),
-            "mailboxStatus" when (bool?)given["totalSum"] == true && Texts(given["mailboxMask"]) is ["*"] => Weigh(user),
-            "mailboxStatus" when Texts(given["mailboxMask"]) is ["*"] => Count(user, Texts(given["field"])),
+            "mailboxStatus" when (bool?)given["totalSum"] == true && Texts(given["mailboxMask"]) is ["*", "INBOX*"] => Weigh(user),
+            "mailboxStatus" when Texts(given["mailboxMask"]) is ["*", "INBOX*"] => Count(user, Texts(given["field"])),
             "mailboxUpdate" => Update(user, given),
             "purge" => Rows(),
             "user" when Texts(given["userMask"]) is ["*"] && Userdb.Length > 0 =>
@@ -141,7 +161,7 @@ internal sealed class MemoryDovecot : MemoryStore
 
     private JsonArray BackUp(string user, JsonObject given)
     {
-        if (LockedBackups > 0)
+        if (LockedBackups > 0 && given.ContainsKey("lockTimeout"))
         {
             LockedBackups--;
             return Fail(user, DovecotBackup.TemporaryFailure, $"Couldn't lock /home/{user}/.dovecot-sync.lock");
@@ -159,10 +179,19 @@ internal sealed class MemoryDovecot : MemoryStore
             return Fail(user, DovecotBackup.TemporaryFailure, "The source cannot be reached");
         }
 
-        var backup = new DovecotBackup(source, this, user, isNative: destination[0] == "tcps");
+        var backup = new DovecotBackup(source, this, user, isNative: destination[0] == "tcps")
+        {
+            SkippedKeyword = $"{given["syncFlags"]}" is ['-', .. var keyword] ? keyword : null,
+        };
 
         // Dovecot 2.3 takes "fullSync": false for true.
-        var exit = backup.Run(given.ContainsKey("fullSync"), Texts(given["excludeMailbox"]));
+        var exit = (given.ContainsKey("onewaySync"), $"{given["mailbox"]}") switch
+        {
+            (false, "") => backup.Run(given.ContainsKey("fullSync"), Texts(given["excludeMailbox"])),
+            (true, "INBOX") => backup.SyncUnusedInbox(),
+            (true, var folder) when !source.Disk.Has(user, folder) && !Disk.Has(user, folder) => 0,
+            _ => throw new NotSupportedException($"The Dovecot in memory has no model of sync {given.ToJsonString()}."),
+        };
         return exit == 0 ? Rows() : Fail(user, exit, "A folder was not copied");
     }
 
@@ -173,7 +202,7 @@ internal sealed class MemoryDovecot : MemoryStore
     }
 
     private JsonArray ListErrors(long since) =>
-        Rows(_errors.Where(error => error.Time >= since).Select(error => new { prefix = $"doveadm({error.User})", text = error.Text }));
+        Rows(_errors.Where(error => error.Time >= since).Select(error => new { prefix = $"doveadm(127.0.0.1,{error.User})", text = error.Text }));
 
     // The user has no sessions of their own here, and Dovecot calls that an error.
     private JsonArray Kick(string user)
@@ -210,14 +239,15 @@ internal sealed class MemoryDovecot : MemoryStore
     {
         var name = $"{given["mailbox"]}";
         var path = name == "INBOX" ? name : name[Prefix.Length..].Replace(Separator, '/');
-        if (!Disk.Has(user, path))
+        if (path != "INBOX" && !Disk.Has(user, path))
         {
             return Error(NotFound);
         }
 
-        var folder = Disk[user, path];
+        var folder = Open(user, path);
         Disk[user, path] = folder with
         {
+            UidValidity = given["uidValidity"] is { } validity ? (uint)Number(validity) : folder.UidValidity,
             UidNext = Math.Max(folder.UidNext, (uint)Number(given["minNextUid"])),
             HighestModSeq = Math.Max(folder.HighestModSeq, (ulong)Number(given["minHighestModseq"])),
         };

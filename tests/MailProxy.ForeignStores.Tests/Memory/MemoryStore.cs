@@ -58,6 +58,9 @@ internal class MemoryStore
     /// <summary>Another store's disk, on which this store has its scripts, or null.</summary>
     public MemoryDisk? ScriptDisk { get; set; }
 
+    /// <summary>As Courier does, it opens the mailbox of the account that has logged in.</summary>
+    public bool IgnoresAuthorizationIdentity { get; set; }
+
     public bool IsOverQuota { get; set; }
 
     public char Separator { get; set; } = '/';

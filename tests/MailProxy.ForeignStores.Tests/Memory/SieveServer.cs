@@ -15,6 +15,7 @@ internal sealed class SieveServer(MemoryStore store) : LineServer(store)
         ["AUTHENTICATE", "PLAIN", var response] => TryLogIn(response) ? "OK" : "NO (TRYLATER) \"Not now.\"",
         ["LOGOUT"] => LogOut(),
         _ when User.Length == 0 => "NO \"Log in first.\"",
+        ["NOOP"] => "OK",
         ["LISTSCRIPTS"] => List(),
         ["CHECKSCRIPT", var text] => Refusal(text) ?? "OK",
         ["PUTSCRIPT", var name, var text] => Refusal(text) ?? Write(Scripts with { Texts = Scripts.Texts.SetItem(name, text) }),

@@ -173,11 +173,11 @@ internal sealed class MemoryWorld(Site site) : IWorld
     {
         var consul = new ConsulOptions { Address = _agent.Address, Network = turnstile.Before(_consul) };
         var password = new Secret(Encoding.UTF8.GetBytes(MemoryStore.Password));
-        var logins = new StoreLogins(new(), new(null, null), () => new("proxy", password), () => null, MoveRig.Patience, _clock)
+        var logins = new StoreLogins(new(), new(null, null), _ => new("proxy", password), () => null, MoveRig.Patience, _clock)
         {
             Network = turnstile.BeforeMail(_network),
         };
-        var foreign = new ForeignStoreAccess(logins, () => MemoryStore.Password, ScriptCheck.ProblemOf);
+        var foreign = new ForeignStoreAccess(logins, () => MemoryStore.Password, new(ScriptCheck.ProblemOf, ScriptFolders.Rename));
         return new()
         {
             Consul = consul,
@@ -191,6 +191,7 @@ internal sealed class MemoryWorld(Site site) : IWorld
             Own = new("proxy", null, null, 0, null),
             HttpAdmin = null,
             LoadAdminAccess = _ => new(null, null, null, MoveRig.Patience) { Network = turnstile.Before(new PinJudge(this)) },
+            LoadProxySettings = () => throw new NotSupportedException("No store in memory checks passwords."),
             LoadStoreReach = () => new(null, null, new([], "", logins.OpenReaderAsync), foreign)
             {
                 Network = turnstile.Before(_network),

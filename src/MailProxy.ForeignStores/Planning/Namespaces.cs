@@ -1,0 +1,45 @@
+namespace MailProxy.ForeignStores.Planning;
+
+/// <summary>What a store's answer to NAMESPACE (RFC 2342) says about whose a folder is. Names are as the store sends them.</summary>
+internal sealed class Namespaces
+{
+    private readonly List<string> _personal;
+    private readonly List<string> _all;
+
+    // RFC 2342 5: the first list has the user's namespaces, the others those of other users and of shared folders.
+    public Namespaces(ImapData[] lists)
+    {
+        _personal = PrefixesOf(lists.Take(1));
+        _all = PrefixesOf(lists);
+        Lists = lists;
+        Own = _personal.Contains("") ? "" : _personal.FirstOrDefault("");
+    }
+
+    public ImapData[] Lists { get; }
+
+    /// <summary>The prefix of the user's own folders.</summary>
+    public string Own { get; }
+
+    /// <summary>Returns the prefix of a folder's namespace, or null if the folder is the user's own.</summary>
+    public string? ForeignPrefixOf(string name)
+    {
+        var space = _all.Where(prefix => prefix.Length > 0 && (name.StartsWith(prefix, StringComparison.Ordinal) || name == prefix[..^1]))
+            .MaxBy(prefix => prefix.Length) ?? "";
+        return name == "INBOX" || (space == Own && name.Length > Own.Length) ? null : space;
+    }
+
+    /// <exception cref="MoveException">One of these namespaces has mail of the user.</exception>
+    public void RequireNoSecondPersonal(List<string> foreign)
+    {
+        if (foreign.Find(prefix => _personal.Contains(prefix) && !prefix.Contains("virtual", StringComparison.OrdinalIgnoreCase)) is { } second)
+        {
+            throw new MoveException($"the user has folders in a second personal namespace, '{PrintableText.Of(second)}', which only --via can copy")
+            {
+                Cause = MoveCauses.Names,
+            };
+        }
+    }
+
+    private static List<string> PrefixesOf(IEnumerable<ImapData> lists) =>
+        [.. lists.SelectMany(list => list.Items).Where(space => space.Items.Count > 1).Select(space => space.Items[0].Text)];
+}

@@ -1,0 +1,16 @@
+using System.Collections.Concurrent;
+
+namespace MailProxy.ForeignStores;
+
+/// <summary>What one user's move has found out about the stores, so that the next moves of the same command need not ask.</summary>
+internal sealed class StoreFacts
+{
+    /// <summary>By the address of doveadm.</summary>
+    public ConcurrentDictionary<Uri, DovecotVersion> Versions { get; } = [];
+
+    /// <summary>The stores that are known to open the mailbox of the user whom the proxies' account names.</summary>
+    public ConcurrentDictionary<string, bool> OpensUsersMailbox { get; } = [];
+
+    /// <summary>The pairs of stores between which the POP3 ids of a user were kept.</summary>
+    public ConcurrentDictionary<(string From, string To), bool> KeepsUidls { get; } = [];
+}
