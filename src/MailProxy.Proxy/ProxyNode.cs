@@ -1,3 +1,4 @@
+using MailProxy.Proxy.Accounts;
 using MailProxy.Proxy.Login;
 using MailProxy.Proxy.Login.Route;
 using MailProxy.Proxy.Pop3;
@@ -46,7 +47,11 @@ public sealed class ProxyNode : IDisposable
             logger,
             time,
             random)
-        { LoginRates = new(sharedRates, time) };
+        {
+            LoginRates = new(sharedRates, time),
+            KnownUsers = KnownUsers,
+            Bounces = new(KnownUsers, directory, () => Settings.Watch, logger, time),
+        };
         _services = new NodeServices(
             shared,
             new LoginServices(shared, new SessionRegistry(router)),
@@ -71,6 +76,12 @@ public sealed class ProxyNode : IDisposable
     public LiveSessions Sessions { get; }
 
     public ReferralCircles Circles { get; } = new();
+
+    public KnownUsers KnownUsers { get; } = new();
+
+    public UnknownAddresses UnknownAddresses => _services.Shared.UnknownAddresses;
+
+    public BounceGuard Bounces => _services.Shared.Bounces;
 
     internal SessionDeadlines Deadlines { get; }
 
@@ -109,6 +120,10 @@ public sealed class ProxyNode : IDisposable
     public IEnumerable<UncountedUse> UncountedUsersOf(string store) =>
         Claims.UncountedAt(store).Concat(_services.Login.Registry.UncountedUsersOf(store));
 
+    /// <summary>Checks a password for the directory provider <c>store</c>.</summary>
+    public Task<AuthenticationResult> TryAtStoreAsync(DirectoryUser user, AuthenticationRequest request, CancellationToken stop) =>
+        new Login.StoreTrial(_services.Login, _router, _ids.Next()).RunAsync(user, request, stop);
+
     public RouteReport RouteOf(DirectoryUser user, MailProtocol protocol) => RouteInspection.Inspect(_router, _services.Shared.Settings.Stores, user, protocol);
 
     /// <summary>Connects to every address of the user's store, and returns which addresses work.</summary>
@@ -122,6 +137,7 @@ public sealed class ProxyNode : IDisposable
         Limits.Use(settings.Limits.Connections, settings.Limits.ConnectionsPerAddress);
         _services.Shared.SessionCounts.Use(settings.Limits);
         Health.ProbeWith(new StoreProbe(_transport, settings.StoreTls, settings.HostName, settings.Stores));
+        _services.Shared.Traffic?.Options = settings.Watch;
         var before = _services.Relay;
         _services = _services.With(
             _services.Shared.With(settings, RoutingOf(settings, before.Time), ConnectorOf(settings, before.Time)),
@@ -135,10 +151,12 @@ public sealed class ProxyNode : IDisposable
     public void RecordSessions(Action<SessionRecord> record) =>
         _services = _services.With(_services.Shared with { Record = record }, _services.Relay.Smarthost);
 
-    /// <summary>Sets where logins and mail are counted, and a method that gets each recipient's fate. Call this before the first session.</summary>
-    /// <param name="record">It must not block.</param>
-    public void RecordTraffic(TrafficTally? traffic, Action<MailRecord>? record) =>
-        _services = _services.With(_services.Shared with { Traffic = traffic, RecordMail = record }, _services.Relay.Smarthost);
+    /// <summary>Sets where logins and mail are counted, and where each recipient's fate is kept. Call this before the first session.</summary>
+    public void RecordTraffic(TrafficTally? traffic, MailHistory? history)
+    {
+        traffic?.Options = Settings.Watch;
+        _services = _services.With(_services.Shared with { Traffic = traffic, History = history }, _services.Relay.Smarthost);
+    }
 
     /// <summary>Sets the fraction of logins that are traced, from 0 (none) to 1 (all). Call this before the first session.</summary>
     public void TraceLogins(double share) =>

@@ -25,6 +25,8 @@ public sealed record ProxySettings(
 
     public MilterOptions Milter { get; init; } = new();
 
+    public WatchOptions Watch { get; init; } = new();
+
     /// <summary>What the proxy needs to connect to smarthosts: the trusted CAs and its own account. Smarthosts take mail for other domains.</summary>
     public RelayAccess RelayAccess { get; init; } = RelayAccess.None;
 
@@ -40,4 +42,9 @@ public sealed record ProxySettings(
     public string ImapCapabilities { get; init; } = "ID ENABLE";
 
     public SaslMechanisms Mechanisms { get; init; } = SaslMechanisms.Passwords;
+
+    /// <summary>The accounts of <c>Stores:Access</c>, by the store's id. Null if there are none.</summary>
+    public IReadOnlyDictionary<string, MasterAccount>? OwnMasters { get; init; }
+
+    internal MasterAccount? MasterAt(StoreNode store) => OwnMasters?.GetValueOrDefault(store.Id) ?? Master;
 }

@@ -11,13 +11,13 @@ public sealed class LockWatch : IAsyncDisposable
     private readonly BackgroundLoop _loop = new();
     private readonly IRouter _router;
     private readonly LiveSessions _sessions;
-    private readonly Func<string, int> _endRequests;
+    private readonly Func<Func<string, bool>, int> _endRequests;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private IReadOnlyDictionary<string, string> _known;
 
-    /// <param name="endRequests">Ends a user's HTTP requests, and returns their number.</param>
-    public LockWatch(IRouter router, LiveSessions sessions, Func<string, int> endRequests, ILogger logger, TimeProvider time)
+    /// <param name="endRequests">Ends the HTTP requests of the users who match, and returns their number.</param>
+    public LockWatch(IRouter router, LiveSessions sessions, Func<Func<string, bool>, int> endRequests, ILogger logger, TimeProvider time)
     {
         (_router, _sessions, _endRequests, _logger, _time, _known) = (router, sessions, endRequests, logger, time, router.Locks);
         _router.Changed += Look;
@@ -51,6 +51,7 @@ public sealed class LockWatch : IAsyncDisposable
 
     private int End(HashSet<string> users, bool isCut)
     {
+        var locks = _router.Locks.Where(one => users.Contains(one.Key)).ToDictionary();
         var entries = _sessions.Entries(null).FindAll(entry => IsLocked(entry.Context.User) || IsLocked(entry.Context.Master));
         foreach (var entry in entries)
         {
@@ -59,8 +60,8 @@ public sealed class LockWatch : IAsyncDisposable
             (isCut ? entry.Live : null)?.Cut();
         }
 
-        return entries.Count + users.Sum(_endRequests);
+        return entries.Count + _endRequests(IsLocked);
 
-        bool IsLocked(string? user) => user?.ToLowerInvariant() is { } name && users.Contains(name) && _router.Locks.ContainsKey(name);
+        bool IsLocked(string? user) => LockNames.Find(locks, user) is not null;
     }
 }

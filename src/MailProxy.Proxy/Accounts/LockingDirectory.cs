@@ -19,14 +19,21 @@ public sealed class LockingDirectory(IDirectoryProvider inner, IRouter router) :
 
     private async ValueTask<AuthenticationResult> JudgeAsync(ValueTask<AuthenticationResult> asking) => Judge(await asking);
 
-    private AuthenticationResult Judge(AuthenticationResult result) =>
-        router.Locks is { Count: > 0 } locks && result is { Outcome: AuthenticationOutcome.Authenticated, User: { } user }
-        && (locks.GetValueOrDefault(user.Name.ToLowerInvariant()) ?? locks.GetValueOrDefault(result.Actor?.Name.ToLowerInvariant() ?? "")) is { } note
-            ? Refuse(result, $"locked: {note}") : result;
+    private AuthenticationResult Judge(AuthenticationResult result)
+    {
+        var locks = router.Locks;
+        if (locks.Count == 0 || result is not { Outcome: AuthenticationOutcome.Authenticated, User: { } user })
+        {
+            return result;
+        }
+
+        var note = LockNames.NoteOf(locks, user.Name) ?? LockNames.NoteOf(locks, result.Actor?.Name);
+        return note is null ? result : Refuse(result, $"locked: {note}");
+    }
 
     private static AuthenticationResult Refuse(AuthenticationResult result, string detail)
     {
         result.Pending?.Dispose();
-        return new(AuthenticationOutcome.Disabled, result.User, detail);
+        return new(AuthenticationOutcome.Disabled, result.User, detail) { IsLocked = true };
     }
 }

@@ -11,4 +11,13 @@ public enum FailureCause
 
     /// <summary>The proxy has refused the store's certificate.</summary>
     StoreCertificate,
+
+    /// <summary>The directory has no user with this name.</summary>
+    UnknownUser,
+
+    /// <summary>The directory has disabled the account, and would tell that to anybody.</summary>
+    Disabled,
+
+    /// <summary>An operator has locked the user.</summary>
+    Locked,
 }

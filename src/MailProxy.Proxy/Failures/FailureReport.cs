@@ -7,6 +7,7 @@ namespace MailProxy.Proxy.Failures;
 /// <param name="Refusal">The directory's own text for the client, or null if the directory gave none.</param>
 /// <param name="Referral">The store to which the user was referred, or null if there was no referral.</param>
 internal sealed record FailureReport(ProxyFailure Failure, string Reason, string? UserText, RefusalWords? Refusal = null, UserReferral? Referral = null)
+    : Directory.Providers.Stores.IStoreFault
 {
     public FailureCause Cause { get; init; }
 

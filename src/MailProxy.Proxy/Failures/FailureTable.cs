@@ -28,6 +28,10 @@ internal static class FailureTable
         [StoreTemporaryFailure] = Temporary("451 4.4.0", "store_temporary_failure"),
         [StoreRefusedLogin] = Temporary("451 4.4.0", "store_refused_login", LogLevel.Error),
         [StoreReferred] = Temporary("451 4.4.6", "store_referred"),
+        [StoreLacksUser] = Temporary("451 4.3.5", "store_lacks_user"),
+        [DirectoryLostUsers] = new(
+            Unavailable, SysTemp, "454 4.7.0", "451 4.3.5", "Many users are missing from this site's directory, please try again later.", LogLevel.Warning,
+            "directory_lost_users"),
         [UserHeld] = new(Unavailable, SysTemp, "450 4.2.1", "450 4.2.1", TryLater, LogLevel.Information, "user_held"),
         [NoSuchUser] = new("[AUTHENTICATIONFAILED]", "[AUTH]", "550 5.1.1", "550 5.1.1", "No such user here.", LogLevel.Information, "no_such_user"),
         [RelayDenied] = new(
@@ -39,6 +43,9 @@ internal static class FailureTable
         [StoreLacksBinary] = new(
             "[CANNOT]", "[SYS/PERM]", "554 5.6.3", "554 5.6.3", "The server that holds this mailbox takes no binary content, and nothing is converted here.",
             LogLevel.Warning, "store_lacks_binary"),
+        [MailboxElsewhere] = new(
+            "[ALERT]", "[SYS/PERM]", "550 5.7.0", "550 5.7.0", "Your mailbox is not at this server. Ask your administrator which server to use.",
+            LogLevel.Information, "mailbox_elsewhere"),
         [SenderNotOwned] = new("[CANNOT]", "[AUTH]", "553 5.7.1", "553 5.7.1", "This sender address is not yours.", LogLevel.Information, "sender_not_owned"),
         [SubmissionLimited] = new(
             "[LIMIT]", "[IN-USE]", "450 4.7.1", "450 4.7.1", "Too much mail in too short a time, please try again later.", LogLevel.Information,

@@ -104,4 +104,13 @@ public enum ProxyFailure
 
     /// <summary>The session is too old, or the directory has disabled its account.</summary>
     SessionExpired,
+
+    /// <summary>The store does not know a recipient whom the directory lists.</summary>
+    StoreLacksUser,
+
+    /// <summary>The directory does not know the recipient, but it has just lost many users.</summary>
+    DirectoryLostUsers,
+
+    /// <summary>The user's store takes mail from the proxy, but no logins by this protocol.</summary>
+    MailboxElsewhere,
 }

@@ -8,6 +8,9 @@ internal static class HistoryLine
     // An address has at most 320 octets (RFC 5321 4.5.3.1). Longer answers and ids are cut.
     private const int LongestField = 400;
 
+    // No field of a record has a control character, so no sender can forge this.
+    private static ReadOnlySpan<byte> LeftOutMark => "\t\u0015\t"u8;
+
     public static void Write(IBufferWriter<byte> output, MailRecord record)
     {
         Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{record.Time.ToUnixTimeMilliseconds()}\t{(int)record.Fate}"), output);
@@ -23,6 +26,32 @@ internal static class HistoryLine
         }
 
         output.Write("\n"u8);
+    }
+
+    /// <summary>Writes a line that only counts refusals. Older versions skip it, because it has too few fields.</summary>
+    public static void WriteLeftOut(IBufferWriter<byte> output, DateTimeOffset time, long count)
+    {
+        Encoding.UTF8.GetBytes(time.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture), output);
+        output.Write(LeftOutMark);
+        Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{count}\n"), output);
+    }
+
+    /// <summary>Adds up those lines.</summary>
+    public static long CountLeftOut(ReadOnlySpan<byte> lines, MailQuery query)
+    {
+        var sum = 0L;
+        while (lines.IndexOf(LeftOutMark) is >= 0 and var at)
+        {
+            var line = lines[(lines[..at].LastIndexOf((byte)'\n') + 1)..];
+            lines = lines[(at + LeftOutMark.Length)..];
+            if (TimeOf(line) is { } time && query.Includes(time) && lines.IndexOf((byte)'\n') is > 0 and var end
+                && int.TryParse(lines[..end], NumberStyles.None, CultureInfo.InvariantCulture, out var count))
+            {
+                sum += count;
+            }
+        }
+
+        return sum;
     }
 
     /// <summary>Returns a text as the history has it.</summary>

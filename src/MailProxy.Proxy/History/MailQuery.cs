@@ -7,6 +7,21 @@ public sealed record MailQuery(string? To, string? From, string? MessageId, Date
 {
     internal const string Bounces = "<>";
 
+    /// <summary>Empty for any fate.</summary>
+    public IReadOnlyList<MailFate> Fates { get; init; } = [];
+
+    /// <summary>The id of a store or relay.</summary>
+    public string? Store { get; init; }
+
+    /// <summary>The network of the sending client.</summary>
+    public IPNetwork? Client { get; init; }
+
+    /// <summary>True if a record has one of the fates, the store and the client.</summary>
+    public bool Selects(MailRecord record) =>
+        (Fates.Count == 0 || Fates.Contains(record.Fate))
+        && (Store is null || record.Store == Store)
+        && (Client is not { } network || (IPAddress.TryParse(record.Client, out var client) && network.Contains(client)));
+
     /// <summary>Returns the query with its texts as the history has them.</summary>
     internal MailQuery Plain() =>
         this with { To = Plain(To)?.ToLowerInvariant(), From = From == Bounces ? From : Plain(From)?.ToLowerInvariant(), MessageId = Plain(MessageId) };
@@ -16,7 +31,8 @@ public sealed record MailQuery(string? To, string? From, string? MessageId, Date
     internal bool Matches(MailRecord record) =>
         (To is null || Is(record.Recipient, To) || Is(record.Mailbox, To)) && (From is null || Is(record.Sender, From) || Is(record.User, From)
             || (From == Bounces && record.Sender.Length == 0))
-        && (MessageId is null || record.MessageId == MessageId || record.Message == MessageId);
+        && (MessageId is null || record.MessageId == MessageId || record.Message == MessageId)
+        && Selects(record);
 
     private static string? Plain(string? text) => text?.Trim().TrimStart('<').TrimEnd('>') is { Length: > 0 } plain ? HistoryLine.FieldOf(plain) : null;
 
@@ -27,4 +43,8 @@ public sealed record MailQuery(string? To, string? From, string? MessageId, Date
 /// <param name="Records">The newest first.</param>
 /// <param name="KnownSince">The time of the oldest record that the proxy has, or has had the time to search. Null if it has none.</param>
 /// <param name="HasMore">True if the search ended at its limit of records or of time.</param>
-public sealed record FoundMail(IReadOnlyList<MailRecord> Records, DateTimeOffset? KnownSince, bool HasMore);
+public sealed record FoundMail(IReadOnlyList<MailRecord> Records, DateTimeOffset? KnownSince, bool HasMore)
+{
+    /// <summary>The number of refusals in the searched time that have no record, because they were part of a flood.</summary>
+    public long LeftOut { get; init; }
+}

@@ -11,22 +11,3 @@ namespace MailProxy.Proxy.History;
 public sealed record MailRecord(
     DateTimeOffset Time, MailFate Fate, string Recipient, string Mailbox, string Sender, string User, string MessageId, string Message, string Protocol,
     string Client, string Answer, string Store, string Detail);
-
-public enum MailFate
-{
-    Delivered,
-
-    /// <summary>A relay for other domains took the message.</summary>
-    Relayed,
-    Deferred,
-    Refused,
-
-    /// <summary>The store got the whole message, and did not answer.</summary>
-    Unknown,
-
-    /// <summary>A milter dropped the message, and the sender heard 250.</summary>
-    Discarded,
-
-    /// <summary>The recipient was accepted, but the sender did not complete a message.</summary>
-    Abandoned,
-}

@@ -140,6 +140,14 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         out string problem)
     {
         (exchange, literals, problem) = (null, null, "");
+
+        // Only Courier has this capability.
+        if (leg.Method == StoreLoginMethod.Master && capabilities.Has("ACL2=UNION"))
+        {
+            problem = StoreSaslExchange.IsCourier;
+            return false;
+        }
+
         var isDisabled = leg.Method == StoreLoginMethod.Password && capabilities.IsLoginDisabled;
         if (leg.Method == StoreLoginMethod.Password && !isDisabled && TryWriteLogin(store, leg, capabilities.HasLiteralPlus))
         {

@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Login;
 
-/// <summary>The result of one step of a login. <see cref="LoginSession"/> uses this value to choose the next step.</summary>
+/// <summary>The result of one step of a login. <see cref="UserLogin.NextAsync"/> uses this value to choose the next step.</summary>
 internal enum LoginResult
 {
     Failed,
@@ -26,6 +26,8 @@ internal enum LoginResult
 
 internal readonly record struct LoginStep(LoginResult Result, FailureReport? Failure)
 {
+    public bool IsLast => Result is LoginResult.LoggedIn or LoginResult.Failed;
+
     public static implicit operator LoginStep(LoginResult result) => new(result, null);
 
     public static implicit operator LoginStep(FailureReport failure) => new(LoginResult.Failed, failure);

@@ -42,32 +42,14 @@ internal sealed class LoginSession(
                 return;
             }
 
-            // Usually each step of the login runs once. Steps are repeated when the user moves to another store during the login, or when a store's address
-            // fails.
-            while (step.Result is not (LoginResult.LoggedIn or LoginResult.Failed))
+            while (!step.IsLast)
             {
-                if (step.Result is LoginResult.Authenticated or LoginResult.UserMoved or LoginResult.Referred)
-                {
-                    session.Enter(SessionPhase.Routing);
-                    step = await login.RouteAsync();
-                }
-
-                if (step.Result is LoginResult.Routed or LoginResult.AddressFailed)
-                {
-                    session.Enter(SessionPhase.Connecting);
-                    step = await login.ConnectAsync();
-                }
-
-                if (step.Result == LoginResult.Connected)
-                {
-                    session.Enter(SessionPhase.StoreLogin);
-
-                    // Stores delay their refusals. A guesser who leaves when no quick answer comes must be counted too.
-                    deadline.OutlastsClient = login.Unchecked is not null;
-                    step = await login.LogInAtStoreAsync();
-                    deadline.OutlastsClient = false;
-                }
+                // Stores delay their refusals. A guesser who leaves when no quick answer comes must be counted too.
+                deadline.OutlastsClient = step.Result == LoginResult.Connected && login.Unchecked is not null;
+                step = await login.NextAsync(step.Result);
             }
+
+            deadline.OutlastsClient = false;
 
             // The session may last for days, so the password must not stay in memory.
             attempt.Dispose();
@@ -98,6 +80,7 @@ internal sealed class LoginSession(
         LogLogin(user.Name, "the relay", "by Submission:Mode, or because the home store takes no submission");
         services.Metrics.LoggedIn(session.Listener.Name, "", session.EnteredAt);
         services.Traffic?.LoggedIn(session);
+        services.KnownUsers.LoggedIn(session.User!);
         await client.AcceptAsync(new StoreWelcome("", "Logged in."), deadline.Token);
         deadline.LoggedIn();
     }
@@ -107,6 +90,7 @@ internal sealed class LoginSession(
         LogLogin(session.User!, session.Route!.StoreId!, session.Route.Detail);
         services.Metrics.LoggedIn(session.Listener.Name, session.Route.StoreId!, session.EnteredAt);
         services.Traffic?.LoggedIn(session);
+        services.KnownUsers.LoggedIn(session.User!);
         session.Failure = null;
         try
         {
@@ -129,7 +113,7 @@ internal sealed class LoginSession(
         var row = FailureTable.Of(report.Failure);
         services.Metrics.Failed(session.Listener.Name, report.Failure);
         services.Metrics.Refused(session.Listener.Name, report.Store, row, session.EnteredAt);
-        services.Traffic?.Refused(report);
+        services.Traffic?.Refused(report, attempt.AuthenticationId, session.Client?.Address);
         var name = report.LoggedName ?? TypedName.ForLog(attempt.AuthenticationId);
         if (!report.IsLogged && services.GetsLine(report.Failure, report.Store, report.Detail, session.Client))
         {

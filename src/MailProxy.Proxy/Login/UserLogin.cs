@@ -3,8 +3,9 @@ namespace MailProxy.Proxy.Login;
 /// <summary>
 /// The steps of one login, in the order in which <see cref="LoginSession"/> calls them: authenticate, find the route, connect, and log in at the store.
 /// </summary>
+/// <param name="served">Null for a <see cref="StoreTrial"/>.</param>
 internal sealed class UserLogin(
-    SessionContext session, LoginServices services, ServedConnection served, SessionDeadline deadline, LoginAttempt attempt, IStoreDialogue dialogue)
+    SessionContext session, LoginServices services, ServedConnection? served, SessionDeadline deadline, LoginAttempt attempt, IStoreDialogue dialogue)
     : IDisposable
 {
     private static readonly TimeSpan FirstGreeting = TimeSpan.FromSeconds(3);
@@ -45,6 +46,11 @@ internal sealed class UserLogin(
     // The directory can specify a different user name for the login at the store.
     private string NameAtStore => User.Login?.Name ?? User.Name;
 
+    /// <summary>Returns a login that begins at the route, sends the client's password, and logs out again.</summary>
+    public static UserLogin ForTrial(
+        DirectoryUser user, SessionContext session, LoginServices services, SessionDeadline deadline, LoginAttempt attempt, IStoreDialogue dialogue) =>
+        new(session, services, null, deadline, attempt, dialogue) { _user = user };
+
     /// <summary>Asks the directory to check the credentials. Also counts the session towards the user's session limit, if there is one.</summary>
     public async ValueTask<LoginStep> AuthenticateAsync()
     {
@@ -54,12 +60,7 @@ internal sealed class UserLogin(
         }
 
         session.Transcript?.Name(attempt.AuthenticationId);
-        var result = await services.Directory.AuthenticateAsync(
-            new AuthenticationRequest(
-                attempt.AuthenticationId, attempt.AuthorizationId, attempt.Secret, attempt.Mechanism, ProtocolNames.Of(Protocol), session.Client,
-                session.IsPrivate, session)
-            { Proof = attempt.Proof, ReportsStoreVerdict = true },
-            deadline.Token);
+        var result = await services.Directory.AuthenticateAsync(DirectoryLogin.RequestOf(attempt, session), deadline.Token);
         Unchecked = UncheckedPassword.Of(result, attempt);
         await session.Connection.ReturnHomeAsync();
 
@@ -77,14 +78,13 @@ internal sealed class UserLogin(
         }
 
         _user = result.User!;
-        (session.User, session.Mechanism) = (_user.Name, attempt.Mechanism);
-        session.Transcript?.Name(_user.Name);
+        DirectoryLogin.Accept(result, attempt, session);
+        if (SessionAdmission.IsNeeded(services) && await SessionAdmission.CountAsync(session, services) is { } tooMany)
+        {
+            return tooMany;
+        }
 
-        // Normally result.Actor is a master user (an administrator who logs in as the user). After a login with a token, it is only the name under which the
-        // token's issuer knows the user.
-        session.Master = result.Actor is { } actor && !attempt.IsToken ? actor.Name : null;
-        (session.HasToken, session.LoginName) = (attempt.IsToken, attempt.AuthenticationId == _user.Name ? null : attempt.AuthenticationId);
-        return services.SessionCounts.IsOff && services.Settings.Limits.LoginsPerHour == 0 ? LoginResult.Authenticated : await CountSessionAsync();
+        return LoginResult.Authenticated;
     }
 
     /// <summary>
@@ -104,8 +104,25 @@ internal sealed class UserLogin(
         return route is { IsDone: true, Value.Store: { } store } ? !store.Ports.ContainsKey(StoreService.Submission) : Unchecked is null;
     }
 
-    /// <summary>Finds the user's store, and the password or token for it. Waits while the user's logins are on hold.</summary>
-    public async ValueTask<LoginStep> RouteAsync()
+    /// <summary>Takes the step that follows. Steps are repeated when the user moves during the login, or an address fails.</summary>
+    public ValueTask<LoginStep> NextAsync(LoginResult last)
+    {
+        switch (last)
+        {
+            case LoginResult.Routed or LoginResult.AddressFailed:
+                session.Enter(SessionPhase.Connecting);
+                return ConnectAsync();
+            case LoginResult.Connected:
+                session.Enter(SessionPhase.StoreLogin);
+                return LogInAtStoreAsync();
+            default:
+                session.Enter(SessionPhase.Routing);
+                return RouteAsync();
+        }
+    }
+
+    // Finds the user's store, and the password or token for it. Waits while the user's logins are on hold.
+    private async ValueTask<LoginStep> RouteAsync()
     {
         // If a store referred the user to another store, the referral has already set the route.
         if (_referrals == 0)
@@ -131,8 +148,9 @@ internal sealed class UserLogin(
             return RouteAgain();
         }
 
-        var credential = StoreCredential.For(
-            session.Route!.Store!, User, session.Master, attempt, services.Settings, ProtocolNames.Of(Protocol), session.Number);
+        var credential = served is null ? StoreCredential.ForTrial(session.Route!.Store!, attempt, services.Settings) : StoreCredential.For(
+            session.Route!.Store!, User, session.Master, attempt, services.Settings, ProtocolNames.Of(Protocol), session.Number,
+            isUnchecked: Unchecked is not null);
         if (!credential.IsDone)
         {
             return Fail(credential.Report!);
@@ -142,8 +160,8 @@ internal sealed class UserLogin(
         return LoginResult.Routed;
     }
 
-    /// <summary>Connects to the store's best address. After <see cref="LoginResult.AddressFailed"/>, connects to the next address.</summary>
-    public async ValueTask<LoginStep> ConnectAsync()
+    // Connects to the store's best address. After AddressFailed, connects to the next one.
+    private async ValueTask<LoginStep> ConnectAsync()
     {
         if (_addresses is null)
         {
@@ -184,10 +202,10 @@ internal sealed class UserLogin(
         return LoginResult.Connected;
     }
 
-    public async ValueTask<LoginStep> LogInAtStoreAsync()
+    private async ValueTask<LoginStep> LogInAtStoreAsync()
     {
         var (store, addresses) = (_store!, _addresses!);
-        var answer = default(Outcome<StoreWelcome>);
+        var (answer, hasLoggedOut) = (default(Outcome<StoreWelcome>), false);
 
         // If the store has several servers, the login's first attempt waits at most FirstGreeting for the greeting. By then, the proxies have noticed a frozen
         // server, and another server can serve the user.
@@ -199,12 +217,19 @@ internal sealed class UserLogin(
         addresses.WatchServer(session.EnteredAt);
         try
         {
-            answer = await dialogue.LogInAsync(new ProtocolConnection(store.Connection, session.Transcript?.OfStore), LegTo(store), deadline.Token);
+            var wire = new ProtocolConnection(store.Connection, session.Transcript?.OfStore);
+            answer = await dialogue.LogInAsync(wire, LegTo(store), deadline.Token);
             if (!answer.IsDone)
             {
                 answer = Outcome<StoreWelcome>.Failed(store.Blame(addresses.Node, answer.Report!));
             }
-            else if (TryRegister())
+            else if (served is null)
+            {
+                services.Connector.Judge(addresses, store.Endpoint, answer);
+                hasLoggedOut = await StoreLogout.RunAsync(wire, Protocol, services.Time);
+                return LoginResult.LoggedIn;
+            }
+            else if (TryRegister(served))
             {
                 services.Connector.Judge(addresses, store.Endpoint, answer);
                 _welcome = answer.Value;
@@ -226,7 +251,7 @@ internal sealed class UserLogin(
             if (_live is null)
             {
                 // After a timeout, the store may still be working on the login. After a refusal, the store does nothing more for the user.
-                _storeMayStillWork = addresses.IsGreeted && (answer.IsDone || answer.Report is null or { Failure: ProxyFailure.StoreTimeout });
+                _storeMayStillWork = addresses.IsGreeted && !hasLoggedOut && (answer.IsDone || answer.Report is null or { Failure: ProxyFailure.StoreTimeout });
                 store.Connection.Abort();
                 await store.DisposeAsync();
             }
@@ -264,36 +289,14 @@ internal sealed class UserLogin(
         Unchecked?.Dispose();
     }
 
-    // The proxy counts the session before it connects to the store, so that a session that exceeds the limit never reaches the store.
-    private async ValueTask<LoginStep> CountSessionAsync()
-    {
-        var most = services.Settings.Limits.LoginsPerHour;
-        var isAllowed = await services.LoginRates.TakeAsync(SubmissionCount.Logins, User.Name, most);
-        var refused = isAllowed && !services.SessionCounts.IsOff ? await services.SessionCounts.EnterAsync(session) : null;
-        await session.Connection.ReturnHomeAsync();
-        if (!isAllowed)
-        {
-            return new FailureReport(ProxyFailure.TooManyLogins, $"{most} logins within an hour (Limits:{nameof(LimitOptions.LoginsPerHour)})", null);
-        }
-
-        if (refused is not { } full)
-        {
-            return LoginResult.Authenticated;
-        }
-
-        services.Metrics.Capped(session.Listener.Name, full.Cap);
-        SessionLog.Capped(services.Logger, session.Listener.Name, session.Id, session.Client?.ToString() ?? "-", full.Detail);
-        return new FailureReport(ProxyFailure.TooManySessions, full.Detail, null) { IsLogged = true };
-    }
-
     private StoreLeg LegTo(StoreConnection store) => new(
-        _addresses!.Node, NameAtStore, _credential!.Method, services.Settings.Master, _credential.Secret, store.UpgradeWith, session.Number, session.Client,
+        _addresses!.Node, NameAtStore, _credential!.Method, _credential.Master, _credential.Secret, store.UpgradeWith, session.Number, session.Client,
         session.Local, session.TimeToLive - _referrals, services.Settings.HostName, _addresses);
 
     // Returns false if the user has moved.
-    private bool TryRegister()
+    private bool TryRegister(ServedConnection client)
     {
-        var live = new LiveSession(session, services, served, deadline, _claim.Use);
+        var live = new LiveSession(session, services, client, deadline, _claim.Use);
         if (!services.Registry.TryEnter(live))
         {
             return false;
@@ -360,6 +363,7 @@ internal sealed class UserLogin(
         }
 
         report = Unchecked?.Judge(report, _credential) ?? report;
+        report = served is null ? report : DirectoryLogin.Review(report, User, _credential, services.Directory);
         EndStoreLogin();
         return report;
     }

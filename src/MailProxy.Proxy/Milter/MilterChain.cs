@@ -285,6 +285,8 @@ internal sealed class MilterChain : IAsyncDisposable
             try
             {
                 var edit = await milter.JudgeAsync(message, NewSpool, _services.Settings.Limits.MessageSize, budget);
+                _services.Traffic?.Of(milter.Options).Slow.Took(
+                    _services.Time.GetElapsedTime(began), _services.Settings.Watch.SlowMail, _services.Time, user: null);
                 refusal = Note(milter, "message", edit.Verdict) ?? Quarantined(milter, edit.Quarantine, message);
                 if (refusal is null && !_isDiscarded)
                 {
@@ -350,6 +352,11 @@ internal sealed class MilterChain : IAsyncDisposable
     private RelayReply? Note(MilterSession milter, string step, MilterVerdict verdict)
     {
         _isDiscarded |= verdict.IsDiscard;
+        if (step == "message" || milter.IsDone)
+        {
+            _services.Traffic?.Of(milter.Options).Failures.Good();
+        }
+
         if (verdict == MilterVerdict.GoOn)
         {
             if (step == "message")
@@ -379,7 +386,7 @@ internal sealed class MilterChain : IAsyncDisposable
             milter.IsDone = true;
         }
 
-        (isSkipped ? null : _services.Traffic)?.Milters.Add(_services.Time.GetUtcNow(), $"{server.Name} at {server.Address}: {exception.Message}");
+        _services.Traffic?.Of(server).Failures.Add(_services.Time.GetUtcNow(), $"{server.Name} at {server.Address}: {exception.Message}");
         _failureReply = isSkipped ? _failureReply : NoAnswer;
         return isSkipped ? null : NoAnswer;
     }

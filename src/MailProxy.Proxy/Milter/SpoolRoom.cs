@@ -15,6 +15,7 @@ internal sealed class SpoolRoom
         if (problem is not SpoolFullException)
         {
             MilterLog.NotSpooled(services.Logger, session.Listener.Name, session.Id, problem.Message);
+            services.Traffic?.Spool.Add(services.Time.GetUtcNow(), problem.Message);
         }
         else if (services.Refusals.Takes(session.Client))
         {

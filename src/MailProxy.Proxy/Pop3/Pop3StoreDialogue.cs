@@ -7,6 +7,7 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
 {
     private const int LineLimit = 8_192;
     private const int CapabilityLimit = 100;
+    private const string CouriersGreeting = "Hello there.";
 
     // A SASL response that would make the command AUTH longer than 255 bytes is sent after the store's "+" (RFC 5034 4).
     private const int CommandLimit = 255;
@@ -39,7 +40,8 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
         // CAPA costs a round trip, so it is sent only when the proxy needs the answer.
         var pipelining = leg is { Method: StoreLoginMethod.Password, Attempts.Endpoint: { } endpoint } ? Pop3Pipelining.Of(endpoint) : null;
         List<string> offers = [];
-        if (leg.Method == StoreLoginMethod.Bearer || (isToIdentify && !isGreetingOffer) || pipelining?.ShallAsk() == true)
+        var mayBeCourier = leg.Method == StoreLoginMethod.Master && greeting.Text == CouriersGreeting;
+        if (leg.Method == StoreLoginMethod.Bearer || mayBeCourier || (isToIdentify && !isGreetingOffer) || pipelining?.ShallAsk() == true)
         {
             if (await CapabilitiesAsync(store, cancellationToken) is not { } told)
             {
@@ -48,6 +50,11 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
 
             offers = told;
             pipelining?.Learn(IsOffered(offers, "PIPELINING"));
+        }
+
+        if (leg.Method == StoreLoginMethod.Master && IsOffered(offers, "IMPLEMENTATION", "Courier"))
+        {
+            return Outcome<StoreWelcome>.Failed(ProxyFailure.StoreRefusedLogin, StoreSaslExchange.IsCourier);
         }
 
         if (isToIdentify && await IdentifyAsync(store, leg, isGreetingOffer, offers, cancellationToken) is { } refused)

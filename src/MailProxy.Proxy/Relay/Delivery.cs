@@ -16,6 +16,14 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
 
     public bool IsSmarthost => isSmarthost;
 
+    /// <summary>The fate of the message if the server takes it.</summary>
+    public MailFate FateIfTaken => (isSmarthost, Node.HasQueue) switch
+    {
+        (true, _) => MailFate.Relayed,
+        (_, true) => MailFate.Queued,
+        _ => MailFate.Delivered,
+    };
+
     /// <summary>The transaction with the store, or null if the store was not asked yet.</summary>
     public StoreTransaction? Transaction { get; set; }
 
@@ -64,7 +72,7 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     public void NoteRefusal(LmtpConnection connection, SmtpReply reply) =>
         (Said, RefusalText) = (reply, reply.Code < 300 ? null : $"{Node.Id} ({connection.Connection.Endpoint}) said {reply.Code} {reply.Lines[^1]}");
 
-    /// <summary>Takes the answer that a smarthost gave once for all recipients.</summary>
+    /// <summary>Takes the answer that an SMTP server gave once for all recipients.</summary>
     public void Share(Delivery first) => Said = first.Said;
 
     /// <summary>

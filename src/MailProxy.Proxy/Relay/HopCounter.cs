@@ -4,15 +4,22 @@ namespace MailProxy.Proxy.Relay;
 internal sealed class HopCounter
 {
     private int _matched;
+    private int _ownMatched;
     private int _lineLength;
     private bool _isOver;
 
     public int Hops { get; private set; }
 
+    /// <summary>How many of the fields a MailProxy has written.</summary>
+    public int OwnHops { get; private set; }
+
     /// <summary>True when the header has bytes that are not ASCII (RFC 6532).</summary>
     public bool HasEightBit { get; private set; }
 
     private static ReadOnlySpan<byte> Name => "received:"u8;
+
+    // See TraceHeader. Its first character does not occur again, so a failed match need not go back.
+    private static ReadOnlySpan<byte> Own => "(MailProxy) with "u8;
 
     public void Read(ReadOnlySpan<byte> octets)
     {
@@ -44,7 +51,20 @@ internal sealed class HopCounter
                 Hops++;
             }
 
+            CountOwn(octet);
             _lineLength++;
+        }
+    }
+
+    private void CountOwn(byte octet)
+    {
+        if (octet != Own[_ownMatched])
+        {
+            _ownMatched = octet == Own[0] ? 1 : 0;
+        }
+        else if (++_ownMatched == Own.Length)
+        {
+            (OwnHops, _ownMatched) = (OwnHops + 1, 0);
         }
     }
 }

@@ -15,6 +15,10 @@ internal sealed class MailTrail(SessionContext session, RelayServices services)
                 services.Time.GetUtcNow(), reply.IsTemporary ? MailFate.Deferred : MailFate.Refused, "", "", sender,
                 session.User ?? "", "", "", session.Listener.Name, session.Client?.Address.ToString() ?? "", $"{reply.Code} {reply.Text}", "", "at MAIL FROM"));
         }
+        else
+        {
+            services.History?.LeaveOut();
+        }
 
         return reply.Line;
     }
@@ -48,7 +52,7 @@ internal sealed class MailTrail(SessionContext session, RelayServices services)
             {
                 var fate = delivery.Outcome switch
                 {
-                    DeliveryOutcome.Stored => delivery.IsSmarthost ? MailFate.Relayed : MailFate.Delivered,
+                    DeliveryOutcome.Stored => delivery.FateIfTaken,
                     DeliveryOutcome.Unknown => MailFate.Unknown,
                     _ => heard.IsPositive ? MailFate.Discarded : heard.IsTemporary ? MailFate.Deferred : MailFate.Refused,
                 };
@@ -66,25 +70,11 @@ internal sealed class MailTrail(SessionContext session, RelayServices services)
         }
     }
 
-    // A full mailbox, a user on hold and an unknown address are no faults of the server.
-    private static bool IsServersFault(Delivery? delivery, FailureReport? fault) => fault is not null
-        ? FailureTable.Of(fault.Failure).IsTemporary
-            && fault.Failure is not (ProxyFailure.UserHeld or ProxyFailure.DirectoryUnavailable or ProxyFailure.NoRoute)
-        : delivery?.Said is { Code: >= 400 } said && (said.Code < 500 || delivery.IsSmarthost)
-            && said.Lines[^1] is not ([_, '.', '1', '.', ..] or [_, '.', '2', '.', not '0', ..]);
-
-    // Dovecot answers 4.2.0 for one broken mailbox, and for a full disk. A relay refuses one user's spam, and everything if it is set up wrongly.
-    private string? SuspectOf(Delivery? delivery, RelayTransaction transaction) => delivery?.Said switch
-    {
-        { Code: >= 500 } when transaction.HasMessage => session.User,
-        { Lines: [.., [_, '.', '2', ..]] } => delivery.Mailbox,
-        _ => null,
-    };
-
     private void Tell(RelayTransaction transaction, Recipient recipient, Delivery? delivery, MailFate fate, RelayReply? heard, string messageId)
     {
-        var isTaken = fate is MailFate.Delivered or MailFate.Relayed;
-        var fault = isTaken ? null : heard?.Cause ?? (delivery?.Transaction is { Fault: not null } broken ? broken.FaultReport : null);
+        var isTaken = MailFates.IsTaken(fate);
+        var fault = isTaken ? null : delivery?.Verdict?.Cause ?? CauseOf(heard, delivery)
+            ?? (delivery?.Transaction is { Fault: not null } broken ? broken.FaultReport : null);
         var store = delivery?.Node.Id ?? fault?.Store ?? "";
         var detail = fault is not null ? $"{FailureTable.LabelOf(fault.Failure)}: {fault.Detail}"
             : delivery is { Said: { } said, Transaction: { } with } ? $"{with.Connection.Connection.Endpoint} said {said.Code} {said.Lines[^1]}"
@@ -93,24 +83,19 @@ internal sealed class MailTrail(SessionContext session, RelayServices services)
         services.Metrics.Settled(session.Listener.Name, fate);
         if (services.Traffic is { } traffic)
         {
-            var tally = delivery?.IsSmarthost == true
-                || (delivery is null && recipient.Found?.Outcome == LookupOutcome.NotOurDomain && fault is not { Failure: ProxyFailure.RelayDenied })
-                ? traffic.Relay : traffic.Of(store);
-            tally.Count(fate);
-            if (isTaken)
-            {
-                tally.Mail.End();
-            }
-            else if (IsServersFault(delivery, fault))
-            {
-                tally.Mail.Add(now, detail, fault is null ? SuspectOf(delivery, transaction) : null);
-            }
+            MailFaults.Count(traffic, new(fate, recipient, delivery, fault, store, detail, session.User, transaction.HasMessage), now);
         }
 
         // Only a stranger's flood is left out: guessed addresses, and probes that send no message.
-        if (fate is MailFate.Refused or MailFate.Abandoned && session.Listener.Protocol == MailProtocol.Mx && !transaction.HasMessage
+        var isGuess = !recipient.IsKnown && (fate == MailFate.Refused || recipient.Doubt is not null);
+        if ((isGuess || fate == MailFate.Abandoned) && session.Listener.Protocol == MailProtocol.Mx && !transaction.HasMessage
             && !services.Strangers.Takes(session.Client))
         {
+            if (isGuess)
+            {
+                services.History?.LeaveOut();
+            }
+
             return;
         }
 
@@ -124,9 +109,13 @@ internal sealed class MailTrail(SessionContext session, RelayServices services)
         }
     }
 
+    // The answer to a message may be that of another recipient.
+    private static FailureReport? CauseOf(RelayReply? heard, Delivery? delivery) =>
+        heard?.Cause is { Failure: ProxyFailure.StoreLacksUser } && delivery?.Verdict is not null ? null : heard?.Cause;
+
     private void Write(MailRecord record)
     {
         RelayLog.Settled(services.Logger, record);
-        services.RecordMail?.Invoke(record);
+        services.History?.Add(record);
     }
 }

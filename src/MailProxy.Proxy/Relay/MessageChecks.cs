@@ -10,6 +10,9 @@ internal sealed class MessageChecks(RelayEnvelope envelope, LimitOptions limits,
     // The maximum number of Received fields in a message. RFC 5321 6.3 asks for "a large threshold, normally at least 100".
     private const int HopLimit = 100;
 
+    // Forwards and lists bring a message back a few times. Postfix would end a loop after 25 rounds, without naming its cause.
+    private const int OwnHopLimit = 10;
+
     private readonly HopCounter _hops = new();
     private readonly MessageIdReader _id = new();
     private readonly LineEndScanner _lines = new();
@@ -76,6 +79,10 @@ internal sealed class MessageChecks(RelayEnvelope envelope, LimitOptions limits,
         else if (_hops.Hops > HopLimit)
         {
             Refusal ??= new RelayReply(554, "5.4.6 Too many hops: this message goes round in circles.");
+        }
+        else if (_hops.OwnHops >= OwnHopLimit && Array.Exists(_stores, static store => store.Recipients is [{ FateIfTaken: MailFate.Queued }, ..]))
+        {
+            Refusal ??= new RelayReply(554, "5.4.6 Routing loop: the server that should hold this mailbox keeps sending the message back.");
         }
         else if (Size > _sizeLimit)
         {

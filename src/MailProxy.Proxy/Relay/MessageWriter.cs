@@ -21,6 +21,9 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
     /// <summary>True from DATA or the first BDAT on.</summary>
     public bool HasBegun { get; private set; }
 
+    /// <summary>How long the store took to answer DATA.</summary>
+    public TimeSpan WaitedForGoAhead { get; private set; }
+
     /// <summary>True while a part of the message is being sent.</summary>
     public bool IsWriting => _writingSince is not null;
 
@@ -47,7 +50,9 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
             return;
         }
 
+        var began = time.GetTimestamp();
         var reply = await connection.ReadReplyAsync("DATA", cancellationToken);
+        WaitedForGoAhead = time.GetElapsedTime(began);
         _mayWrite = reply is { Code: 354 };
         if (!_mayWrite)
         {

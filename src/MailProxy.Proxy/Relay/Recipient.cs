@@ -16,6 +16,15 @@ internal sealed class Recipient(string address)
 
     public LookupResult? Found { get; set; }
 
+    /// <summary>True if the directory has this address, or has had it.</summary>
+    public bool IsKnown { get; set; }
+
+    /// <summary>True if the store has denied an address that the directory finds only because it takes every name.</summary>
+    public bool IsGuessable { get; set; }
+
+    /// <summary>Why the directory's "no such address" is not believed, or null.</summary>
+    public FailureReport? Doubt { get; set; }
+
     public List<Delivery> Deliveries { get; } = [];
 
     /// <summary>The local users that the address resolves to, each with the route to the user's store.</summary>

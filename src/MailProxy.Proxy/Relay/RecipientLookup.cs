@@ -10,14 +10,65 @@ internal static class RecipientLookup
         LookupOrigin.Client = client?.Address;
         if (recipients is [var only])
         {
-            only.Found = only.State == RecipientState.Undecided ? await LookUpAsync(only.Address, services, cancellationToken) : null;
+            await LookUpAsync(only, services, cancellationToken);
         }
         else
         {
-            await Task.WhenAll(
-                recipients.Where(static recipient => recipient.State == RecipientState.Undecided)
-                    .Select(async recipient => recipient.Found = await LookUpAsync(recipient.Address, services, cancellationToken)));
+            await Task.WhenAll(recipients.Select(recipient => LookUpAsync(recipient, services, cancellationToken).AsTask()));
         }
+    }
+
+    private static async ValueTask LookUpAsync(Recipient recipient, RelayServices services, CancellationToken cancellationToken)
+    {
+        if (recipient.State != RecipientState.Undecided)
+        {
+            return;
+        }
+
+        var found = recipient.Found = await LookUpAsync(recipient.Address, services, cancellationToken);
+        var address = MailboxText.Plain(recipient.Address);
+        if (found.Outcome == LookupOutcome.Found)
+        {
+            recipient.IsKnown = true;
+            services.KnownUsers.Found(address, found.Users is [var owner] ? owner.Name : address);
+            if (found is { LacksMembers: true } or { Users.Count: > 1 })
+            {
+                await ReviewGroupAsync(recipient, address, services, cancellationToken);
+            }
+
+            return;
+        }
+
+        recipient.IsKnown = WasKnown(address, services);
+
+        // An empty directory has no domains either.
+        var isOurs = found.Outcome == LookupOutcome.NoSuchUser
+            || (found.Outcome == LookupOutcome.NotOurDomain && (recipient.IsKnown || services.KnownUsers.HasDomainOf(address)));
+        if (isOurs)
+        {
+            services.UnknownAddresses.Add(address);
+            recipient.Doubt = await services.Bounces.JudgeAsync(address, recipient.IsKnown, cancellationToken);
+        }
+    }
+
+    // The sender hears 250 if any member gets the message, so a lost member would miss it without a trace.
+    private static async ValueTask ReviewGroupAsync(Recipient recipient, string address, RelayServices services, CancellationToken cancellationToken)
+    {
+        foreach (var member in recipient.Found!.Users)
+        {
+            services.KnownUsers.LoggedIn(member.Name);
+        }
+
+        if (recipient.Found.LacksMembers)
+        {
+            recipient.Doubt = await services.Bounces.JudgeGroupAsync(address, recipient.Found, cancellationToken);
+        }
+    }
+
+    private static bool WasKnown(string address, RelayServices services)
+    {
+        var user = Accounts.SampledUser.WithoutDetail(address);
+        return services.KnownUsers.Has(address) || services.KnownUsers.Has(user) || services.Traffic?.LastLogins?.Of(user.ToLowerInvariant()) is [_, ..];
     }
 
     // Looks up a mail address in the directory. Quotes that only SMTP needs are removed first. Some LMTP clients send addresses without a domain. The directory

@@ -230,6 +230,7 @@ internal sealed class RelayMessage : IDisposable
             delivery.Settle(RelayReply.Taken, DeliveryOutcome.Stored);
         }
 
+        await StoreAnswers.ReviewAsync(_stores, _session, _services, _clock.Token);
         var verdict = MessageVerdict.OfStores(recipients, Id);
         _session.Messages += verdict.Replies.Exists(static reply => reply.IsPositive) ? 1 : 0;
 
@@ -387,7 +388,6 @@ internal sealed class RelayMessage : IDisposable
     private string Answer(MessageVerdict verdict)
     {
         RelayLog.Answered(_services, _session, _transaction, verdict, _checks.Size);
-        (_miltered is not null && verdict.Answer.IsPositive ? _services.Traffic : null)?.Milters.End();
         _transaction.Trail.Answered(_transaction, verdict, _policy.IsLmtp, _checks.MessageId);
         return verdict.ToLines(_policy.IsLmtp);
     }

@@ -63,6 +63,7 @@ internal sealed class RelayTransaction(
         foreach (var recipient in recipients)
         {
             await FollowReferralsAsync(recipient);
+            await StoreAnswers.ReviewAsync(recipient, session, services, deadline.Token);
         }
 
         // 4. Accept a recipient only if all its stores have accepted it. Otherwise undo the RCPT at those that have.
@@ -217,6 +218,7 @@ internal sealed class RelayTransaction(
     // Adds a delivery for each mailbox that the address leads to. Returns the reply if the recipient is refused, otherwise null.
     private RelayReply? Route(Recipient recipient) => recipient.Found! switch
     {
+        _ when recipient.Doubt is { } doubt => RelayLog.Fail(services, session, recipient.Address, doubt),
         { Outcome: LookupOutcome.Found, Users.Count: 0, Elsewhere.Count: 0 } => Fail(recipient.Address, ProxyFailure.NoSuchUser, "an alias without members"),
         { Outcome: LookupOutcome.Found } found => RouteUsers(recipient, found.Users) ?? SmarthostRoute.AddMembers(this, recipient, session, services),
         { Outcome: LookupOutcome.NoSuchUser } found => Fail(recipient.Address, ProxyFailure.NoSuchUser, found.Detail),
@@ -238,7 +240,7 @@ internal sealed class RelayTransaction(
 
             var node = route.Value.Store!;
             recipient.Users.Add((user, route.Value));
-            recipient.Deliveries.Add(DeliveryTo(node, MailboxText.Of(user.Name), recipient, isSmarthost: false));
+            recipient.Deliveries.Add(DeliveryTo(node, MailboxText.Of(user.Mailbox ?? user.Name), recipient, isSmarthost: false));
         }
 
         return null;

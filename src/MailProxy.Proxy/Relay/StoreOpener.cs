@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Relay;
 
-/// <summary>Opens transactions with stores by LMTP, and with smarthosts by SMTP. For a store, an idle connection is used if there is one.</summary>
+/// <summary>Opens transactions with stores and smarthosts. With LMTP, an idle connection is used if there is one.</summary>
 internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session, RelayServices services)
 {
     /// <param name="isSmarthost">True for a smarthost, which always gets a new connection.</param>
@@ -24,8 +24,11 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             return opened;
         }
 
-        var lmtp = new NextHop(services.Connector, IsLmtp: true, null, services.Settings.Stores.TellClientAddress);
-        if (mayReuse && await ReuseAsync(node, lmtp, deadline) is { IsDone: true } reopened)
+        var store = new NextHop(services.Connector, IsLmtp: !node.HasQueue, null, services.Settings.Stores.TellClientAddress) { IsStore = true };
+
+        // Postfix takes XCLIENT only once, so the next sender would get the address of the first.
+        mayReuse &= store.IsLmtp;
+        if (mayReuse && await ReuseAsync(node, store, deadline) is { IsDone: true } reopened)
         {
             return reopened;
         }
@@ -36,7 +39,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             return Outcome<StoreTransaction>.Failed(services.Returning.Refusal(node));
         }
 
-        return await ConnectAsync(node, lmtp, mayReuse, deadline);
+        return await ConnectAsync(node, store, mayReuse, deadline);
     }
 
     private ValueTask<Outcome<StoreTransaction>> ReuseAsync(StoreNode node, NextHop hop, SessionDeadline deadline) =>
@@ -127,7 +130,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             node, hop.Account?.User ?? "", hop.Account is null ? StoreLoginMethod.External : StoreLoginMethod.Password, null, hop.Account?.Password ?? nothing,
             connection.Connection.UpgradeWith, session.Number, session.Client, session.Local, session.TimeToLive, services.Settings.HostName, attempts)
         {
-            TellLogin = hop is { IsLmtp: false, TellsClient: true } ? session.User : null,
+            TellLogin = hop is { IsStore: false, TellsClient: true } ? session.User : null,
         };
         var opened = default(Outcome<StoreTransaction>);
         try
@@ -154,7 +157,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         return opened;
     }
 
-    // Prepares a connection for MAIL. On a new connection, the proxy reads the greeting. It then sends LHLO to a store, or EHLO and AUTH to a smarthost. On a
+    // Prepares a connection for MAIL. On a new connection, the proxy reads the greeting. It then sends LHLO or EHLO, and AUTH to a smarthost. On a
     // reused connection, it only sends XCLIENT with the new client's IP address.
     private async ValueTask<Outcome<StoreTransaction>> HelloAsync(LmtpConnection connection, StoreLeg leg, NextHop hop, CancellationToken cancellationToken)
     {
@@ -170,7 +173,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
 
         var offers = connection.Offers = opened.Value;
         connection.CountAsLoad(services.Time);
-        if (leg.User.Length > 0 && await LogInAsync(connection, leg, offers, cancellationToken) is { } refused)
+        if (leg.User.Length > 0 && await LogInAsync(connection.Wire, leg, offers, cancellationToken) is { } refused)
         {
             return Outcome<StoreTransaction>.Failed(refused);
         }
@@ -192,10 +195,10 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         };
     }
 
-    private static async ValueTask<FailureReport?> LogInAsync(
-        LmtpConnection connection, StoreLeg leg, SmtpExtensions offers, CancellationToken cancellationToken) =>
-        connection.Wire.Connection.Tls() is { IsEncrypted: true }
-            ? (await SmtpStoreDialogue.AuthenticateAsync(connection.Wire, leg, offers, false, cancellationToken)).Report
+    internal static async ValueTask<FailureReport?> LogInAsync(
+        ProtocolConnection wire, StoreLeg leg, SmtpExtensions offers, CancellationToken cancellationToken) =>
+        wire.Connection.Tls() is { IsEncrypted: true }
+            ? (await SmtpStoreDialogue.AuthenticateAsync(wire, leg, offers, false, cancellationToken)).Report
             : new FailureReport(ProxyFailure.StoreTlsFailed, "a password is sent over TLS only: set Relay:SmarthostTls, or the relay's tls in Consul", null);
 
     // Returns the MAIL command, with only those parameters that the store offers. With any other parameter, the store would refuse the message (RFC 5321
@@ -220,12 +223,14 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
     }
 }
 
-/// <summary>The next server for a message: one of our stores by LMTP, or a smarthost by SMTP.</summary>
+/// <summary>The next server for a message: one of our stores, or a smarthost.</summary>
 /// <param name="Account">
 /// The account with which the proxy logs in at the smarthost (AUTH). Null if the server knows the proxy by its certificate or IP address.
 /// </param>
 /// <param name="TellsClient">True if XCLIENT tells the server the client's address. Smarthosts also learn the user's name.</param>
 internal readonly record struct NextHop(StoreConnector Connector, bool IsLmtp, MasterAccount? Account, bool TellsClient)
 {
-    public MailProtocol Protocol => IsLmtp ? MailProtocol.Lmtp : MailProtocol.Submission;
+    public bool IsStore { get; init; }
+
+    public MailProtocol Protocol => IsStore ? MailProtocol.Lmtp : MailProtocol.Submission;
 }

@@ -1,7 +1,7 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// The transaction that sends one message to one store (by LMTP) or to a smarthost (by SMTP). If the connection breaks, all recipients at this store get the
+/// The transaction that sends one message to one store or smarthost, by LMTP or SMTP. If the connection breaks, all recipients at this store get the
 /// same refusal. Other stores are not affected.
 /// </summary>
 /// <param name="connection">A connection on which the store has already answered LHLO or EHLO.</param>
@@ -15,6 +15,8 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     private readonly SmtpExtensions _offers = connection.Offers!;
     private bool _isMailSent;
     private RelayReply? _lastFault;
+    private TimeSpan _forRecipient;
+    private TimeSpan _forVerdict;
 
     // The number of accepted RCPT commands that name a mailbox again, with another address.
     private int _furtherAddresses;
@@ -43,6 +45,9 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     public bool TakesEachAddress => isLmtp && _offers.Parameters(Xorcpt.Name) is [Xorcpt.Each, ..];
 
     public List<Delivery> Recipients { get; } = [];
+
+    /// <summary>How long the store has taken for its slowest RCPT, for DATA, and for its first answer to the message.</summary>
+    public TimeSpan Waited => _forRecipient + Writer.WaitedForGoAhead + _forVerdict;
 
     public RelayReply? Fault => IsGivenBack ? _lastFault : connection.Fault;
 
@@ -166,6 +171,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     {
         var watch = Recipients.Count > 0 ? Watch : null;
         using var overdue = watch?.Await(Recipients[0].Mailbox, "a message");
+        var began = time.GetTimestamp();
         await Writer.ReadRepliesAsync(cancellationToken);
         RelayReply? verdict = null;
         foreach (var delivery in Recipients)
@@ -174,6 +180,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
             {
                 if (await connection.ReadReplyAsync("the message", cancellationToken) is { } reply)
                 {
+                    _forVerdict = verdict is null ? time.GetElapsedTime(began) : _forVerdict;
                     verdict = RelayReply.OfStore(reply);
                     delivery.NoteRefusal(connection, reply);
                 }
@@ -325,12 +332,14 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
 
     private async ValueTask ReadRecipientReplyAsync(Delivery delivery, CancellationToken cancellationToken)
     {
+        var began = time.GetTimestamp();
         if (await connection.ReadReplyAsync("RCPT", cancellationToken) is not { } reply)
         {
             connection.Break(ProxyFailure.StoreProtocolError, "no valid answer to RCPT");
             return;
         }
 
+        _forRecipient = TimeSpan.FromTicks(Math.Max(_forRecipient.Ticks, time.GetElapsedTime(began).Ticks));
         delivery.Reply = RelayReply.OfStore(reply);
         delivery.NoteRefusal(connection, reply);
         if (delivery.Reply.IsPositive)

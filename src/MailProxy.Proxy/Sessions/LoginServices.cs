@@ -4,6 +4,7 @@ namespace MailProxy.Proxy.Sessions;
 internal sealed record LoginServices : SessionServices
 {
     /// <param name="before">The services before a reload of the settings. What they have learnt from stores is kept.</param>
+    [SetsRequiredMembers]
     public LoginServices(SessionServices shared, SessionRegistry registry, LoginServices? before = null)
         : base(shared)
     {

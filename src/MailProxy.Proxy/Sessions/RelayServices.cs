@@ -10,6 +10,7 @@ internal sealed record RelayServices : SessionServices
     private readonly StrongBox<SmarthostConnector?> _newestSmarthost;
 
     /// <param name="before">The services before a reload of the settings. Their connections and what they remember are kept.</param>
+    [SetsRequiredMembers]
     public RelayServices(SessionServices shared, SmarthostConnector? smarthost, SubmissionRates rates, RelayServices? before = null)
         : base(shared)
     {

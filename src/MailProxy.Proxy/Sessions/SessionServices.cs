@@ -1,4 +1,5 @@
 using MailProxy.Directory.Pipeline.Throttle;
+using MailProxy.Proxy.Accounts;
 using MailProxy.Proxy.Login.Route;
 
 namespace MailProxy.Proxy.Sessions;
@@ -31,8 +32,13 @@ internal record SessionServices(
     /// </summary>
     public Action<SessionRecord>? Record { get; init; }
 
-    /// <summary>Writes a recipient's fate to the history. Null if there is no history.</summary>
-    public Action<MailRecord>? RecordMail { get; init; }
+    public MailHistory? History { get; init; }
+
+    public required KnownUsers KnownUsers { get; init; }
+
+    public UnknownAddresses UnknownAddresses { get; } = new();
+
+    public required BounceGuard Bounces { get; init; }
 
     /// <summary>Null if nobody can ask for the figures.</summary>
     public TrafficTally? Traffic { get; init; }

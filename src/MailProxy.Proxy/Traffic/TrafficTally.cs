@@ -1,27 +1,53 @@
 namespace MailProxy.Proxy.Traffic;
 
-/// <summary>Counts logins and mail by store, and notices which services fail time after time. Thread-safe.</summary>
-public sealed class TrafficTally(TimeProvider time)
+/// <summary>Counts logins and mail by store, and notices which services fail or are slow. Thread-safe.</summary>
+public sealed class TrafficTally(TimeProvider time) : IDirectoryWatch
 {
     // A directory may name any address as a store. Further stores count as Other.
     private const int MostStores = 10_000;
 
     private readonly ConcurrentDictionary<string, StoreTally> _stores = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string Name, string Address), ServiceTally> _milters = new();
+
+    public WatchOptions Options { get; set; } = new();
 
     public IReadOnlyDictionary<string, StoreTally> Stores => _stores;
 
     /// <summary>The relays for other domains.</summary>
     public StoreTally Relay { get; } = new();
 
-    /// <summary>What ended before a store was chosen. Its run of logins counts those without a route.</summary>
+    /// <summary>What ended before a store was chosen. Its faults are the logins and the mail without a route.</summary>
     public StoreTally Other { get; } = new();
 
-    public FaultRun Directory { get; } = new();
+    public ServiceTally Directory { get; } = new();
 
-    public FaultRun Milters { get; } = new();
+    /// <summary>Messages that the proxy could not keep on its disk.</summary>
+    public FaultRun Spool { get; } = new();
 
     /// <summary>Null if nobody can ask for them.</summary>
-    public LastLogins? LastLogins { get; init; }
+    public LastLogins? LastLogins
+    {
+        get;
+        init => (field, Regulars) = (value, value is null ? null : new(value, time));
+    }
+
+    /// <summary>Null without <see cref="LastLogins"/>.</summary>
+    public RegularUsers? Regulars { get; private init; }
+
+    /// <summary>A milter that has got another address is another milter.</summary>
+    public ServiceTally Of(MilterServerOptions milter) => _milters.GetOrAdd((milter.Name, milter.Address), static _ => new());
+
+    public void Answered(string name, TimeSpan took, string? fault)
+    {
+        if (fault is not null)
+        {
+            Directory.Failures.Add(time.GetUtcNow(), fault, name, isUserSuspect: true);
+            return;
+        }
+
+        Directory.Failures.Good();
+        Directory.Slow.Took(took, Options.SlowDirectory, time, name);
+    }
 
     internal StoreTally Of(string? store) => string.IsNullOrEmpty(store) ? Other
         : _stores.TryGetValue(store, out var known) ? known
@@ -29,24 +55,41 @@ public sealed class TrafficTally(TimeProvider time)
 
     internal void LoggedIn(SessionContext session)
     {
-        Of(session.Route?.StoreId).Serve(
-            session.TimeIn(SessionPhase.Routing) + session.TimeIn(SessionPhase.Connecting) + session.TimeIn(SessionPhase.StoreLogin));
-        Directory.End();
-        Other.Logins.End();
+        var tally = Of(session.Route?.StoreId);
+
+        // The time of routing is that of a hold, for which the store is not to blame.
+        var atStore = session.TimeIn(SessionPhase.Connecting) + session.TimeIn(SessionPhase.StoreLogin);
+        tally.Serve(session.TimeIn(SessionPhase.Routing) + atStore);
+        if (tally != Other)
+        {
+            // The times of a session's earlier attempts are in the sum.
+            tally.SlowLogins.Took(session.FailedLogins == 0 ? atStore : TimeSpan.Zero, Options.SlowLogin, time, session.User);
+            Other.Logins.Good();
+        }
+
         LastLogins?.Add(session.User!, session.Listener.Name, session.Client?.Address, session.EnteredAt);
     }
 
-    internal void Refused(FailureReport report)
+    /// <param name="name">The name that the client has sent.</param>
+    internal void Refused(FailureReport report, string name, IPAddress? client)
     {
         var (tally, isTemporary) = (Of(report.Store), FailureTable.Of(report.Failure).IsTemporary);
         tally.Refuse(isTemporary);
-        var run = report.Failure switch
+        switch (report.Failure)
         {
-            ProxyFailure.DirectoryUnavailable => Directory,
-            ProxyFailure.NoRoute => Other.Logins,
-            not ProxyFailure.UserHeld when isTemporary && report.Store is not null => tally.Logins,
-            _ => null,
-        };
-        run?.Add(time.GetUtcNow(), report.Reason);
+            case ProxyFailure.BadCredentials or ProxyFailure.UserDisabled or ProxyFailure.CredentialsExpired or ProxyFailure.Throttled:
+                if (report.Cause != FailureCause.Locked)
+                {
+                    Regulars?.Refused(name, client, report.Reason);
+                }
+
+                break;
+            case ProxyFailure.NoRoute:
+                Other.Logins.Add(time.GetUtcNow(), report.Reason, name);
+                break;
+            case not ProxyFailure.UserHeld when isTemporary && report.Store is not null:
+                tally.Logins.Add(time.GetUtcNow(), report.Reason, name);
+                break;
+        }
     }
 }

@@ -81,6 +81,21 @@ public sealed class UncheckedPasswordTests : IAsyncDisposable
         await client.ExpectAsync($"a NO [{code}] *");
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task The_common_password_is_sent_only_for_a_checked_one(bool isChecked)
+    {
+        (_rig.Stores.Login, _options.HttpAuth.ChecksPasswords) = (StoreLoginMethod.Common, isChecked);
+        var store = await StartAsync(MailProtocol.Imap);
+        var client = await LogInAsync(MailProtocol.Imap, "mine");
+        if (isChecked)
+        {
+            await (await AwaitPasswordAsync(store, MailProtocol.Imap)).SendLineAsync(Wrong);
+        }
+
+        await client.ExpectAsync("a NO [UNAVAILABLE] *");
+        Assert.Equal(!isChecked, _rig.Log.Entries.Any(entry => entry.Text.Contains("nobody would check", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task Guesses_count_while_the_store_thinks_and_after_the_guesser_has_left()
     {

@@ -22,4 +22,17 @@ public sealed class HopCounterTests
             Assert.Equal(hops, counter.Hops);
         }
     }
+
+    [Fact]
+    public void Our_own_fields_are_counted_apart_in_pieces_of_any_size()
+    {
+        var octets = "Received: by a ((MailProxy) with ESMTP\r\nReceived: by b (Postfix) with ESMTP\r\n\r\n(MailProxy) with "u8;
+        for (var cut = 0; cut <= octets.Length; cut++)
+        {
+            var counter = new HopCounter();
+            counter.Read(octets[..cut]);
+            counter.Read(octets[cut..]);
+            Assert.Equal((2, 1), (counter.Hops, counter.OwnHops));
+        }
+    }
 }

@@ -5,12 +5,16 @@ internal static class DirectoryVerdict
     public static FailureReport? FailureOf(AuthenticationResult result) => result.Outcome switch
     {
         AuthenticationOutcome.Authenticated when result.User is not null => null,
+        AuthenticationOutcome.Disabled when result.IsLocked =>
+            new FailureReport(ProxyFailure.UserDisabled, result.Detail, null) { Cause = FailureCause.Locked },
         AuthenticationOutcome.Disabled when !result.IsSaidToAnybody => new FailureReport(ProxyFailure.UserDisabled, result.Detail, null),
         AuthenticationOutcome.Expired => new FailureReport(ProxyFailure.CredentialsExpired, result.Detail, null),
         AuthenticationOutcome.Throttled => Refused(ProxyFailure.Throttled, result.Detail, result),
+        AuthenticationOutcome.TemporarilyUnavailable when result.StoreFault is FailureReport ofStore => ofStore with { LoggedName = result.LoggedName },
         AuthenticationOutcome.TemporarilyUnavailable => Refused(ProxyFailure.DirectoryUnavailable, result.Detail, result),
-        AuthenticationOutcome.NoSuchUser or AuthenticationOutcome.WrongPassword or AuthenticationOutcome.Disabled =>
-            Refused(ProxyFailure.BadCredentials, ReasonOf(result), result),
+        AuthenticationOutcome.WrongPassword => Refused(ProxyFailure.BadCredentials, ReasonOf(result), result),
+        AuthenticationOutcome.NoSuchUser => Refused(ProxyFailure.BadCredentials, ReasonOf(result), result) with { Cause = FailureCause.UnknownUser },
+        AuthenticationOutcome.Disabled => Refused(ProxyFailure.BadCredentials, ReasonOf(result), result) with { Cause = FailureCause.Disabled },
         _ => Refused(ProxyFailure.BadCredentials, ReasonOf(result), result) with { Cause = FailureCause.NotAllowed },
     };
 

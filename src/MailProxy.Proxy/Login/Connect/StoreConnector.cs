@@ -19,7 +19,7 @@ internal sealed class StoreConnector(
     public Outcome<ConnectAttempts> Begin(StoreNode node, MailProtocol protocol, string key, SessionDeadline deadline) =>
         TryFindPort(node, protocol, out var port, out _)
         ? new ConnectAttempts(node, port, CandidateOrder.ForLogin(node, port.Service, key), key, limits, deadline, time, health)
-        : Outcome<ConnectAttempts>.Failed(ProxyFailure.NoRoute, $"{node.Id} offers no port for {ProtocolNames.Of(protocol)}");
+        : Outcome<ConnectAttempts>.Failed(LackOfPort(node, protocol));
 
     /// <summary>Finds the number of the store's port for a protocol, and whether that port uses implicit TLS.</summary>
     internal static bool TryFindPort(StoreNode node, MailProtocol protocol, out ServicePort port, out int number)
@@ -30,6 +30,7 @@ internal sealed class StoreConnector(
             MailProtocol.Pop3 => (StoreService.Pop3, StoreService.Pop3s),
             MailProtocol.Submission => (StoreService.Submission, StoreService.Submission),
             MailProtocol.Sieve => (StoreService.Sieve, StoreService.Sieve),
+            _ when node.HasQueue => (StoreService.Smtp, StoreService.Smtp),
             _ => (StoreService.Lmtp, StoreService.Lmtp),
         };
 
@@ -77,6 +78,13 @@ internal sealed class StoreConnector(
                 {
                     var connection = await (Stores?.ConnectAsync(transport, attempts.Node.Id, resolved.Value[i], attempts.Deadline.Token)
                         ?? transport.ConnectAsync(resolved.Value[i], attempts.Deadline.Token));
+
+                    // A trial of a password has no client whose thread it could share.
+                    if (client is DefaultConnectionContext)
+                    {
+                        await connection.ReturnHomeAsync();
+                    }
+
                     if (attempts.Node.ProxyHeader != StoreProxyHeader.None)
                     {
                         await SendProxyHeaderAsync(connection, attempts, toldOf);
@@ -84,7 +92,7 @@ internal sealed class StoreConnector(
 
                     outcome = attempts.Port.IsImplicit
                         ? await EncryptAsync(attempts, endpoint, resolved.Value[i], connection)
-                        : new StoreConnection(connection, attempts.Node.Tls == StoreTlsMode.StartTls ? tls.SettingsFor(endpoint.Address) : null, endpoint);
+                        : new StoreConnection(connection, UpgradeFor(attempts.Node, endpoint), endpoint);
                 }
                 catch (OperationCanceledException) when (until.HasPassed)
                 {
@@ -154,6 +162,19 @@ internal sealed class StoreConnector(
         }
     }
 
+    // At most stores a missing port is an operator's mistake. One that takes SMTP may well be meant to take nothing else.
+    private static FailureReport LackOfPort(StoreNode node, MailProtocol protocol)
+    {
+        var reason = $"{node.Id} offers no port for {ProtocolNames.Of(protocol)}";
+        if (protocol == MailProtocol.Lmtp || (!node.HasQueue && node.Elsewhere.Length == 0))
+        {
+            return new(ProxyFailure.NoRoute, reason, null);
+        }
+
+        var words = node.Elsewhere.Length == 0 ? null : new RefusalWords(node.Elsewhere, TimeSpan.Zero, null);
+        return new(ProxyFailure.MailboxElsewhere, reason, null, words);
+    }
+
     private static Outcome<StoreConnection> AllDown(ConnectAttempts attempts) => Outcome<StoreConnection>.Failed(new FailureReport(
         ProxyFailure.StoreUnreachable,
         "none of its addresses can be used: " + string.Join("; ", attempts.Node.Candidates.Select(candidate =>
@@ -169,6 +190,9 @@ internal sealed class StoreConnector(
     // These errors mean that this node has no free sockets or ports, and not that the store has a fault.
     private static bool IsOurs(SocketError error) =>
         error is SocketError.TooManyOpenSockets or SocketError.NoBufferSpaceAvailable or SocketError.AddressNotAvailable or SocketError.AccessDenied;
+
+    private TlsClientSettings? UpgradeFor(StoreNode node, EndpointHealth endpoint) =>
+        node.Tls == StoreTlsMode.StartTls ? tls.SettingsFor(node.Id, endpoint.Address) : null;
 
     private void Note(ConnectAttempts attempts, EndpointHealth endpoint, FailureReport report)
     {
@@ -205,7 +229,7 @@ internal sealed class StoreConnector(
         FailureReport? problem = null;
         try
         {
-            outcome = await connection.Tls()!.BecomeClientAsync(tls.SettingsFor(endpoint.Address), cancellationToken);
+            outcome = await connection.Tls()!.BecomeClientAsync(tls.SettingsFor(attempts.Node.Id, endpoint.Address), cancellationToken);
         }
         finally
         {

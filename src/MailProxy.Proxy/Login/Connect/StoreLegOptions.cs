@@ -4,7 +4,8 @@ public class StoreLegOptions
 {
     /// <summary>
     /// How the proxy logs in at a store. external: with the proxy's client certificate (SASL EXTERNAL). token: with a token that the proxy signs for this login
-    /// (OAUTHBEARER). master: with the proxy's own account (SASL PLAIN). password: with the client's password. bearer: with the client's OAuth token. A store
+    /// (OAUTHBEARER). master: with the proxy's own account (SASL PLAIN). password: with the client's password. bearer: with the client's OAuth token.
+    /// common: with the user's name and the password in MasterPasswordFile. A store
     /// can override this setting in its Consul service, with the meta key named login.
     /// </summary>
     public StoreLoginMethod Login { get; set; } = StoreLoginMethod.External;
@@ -58,6 +59,9 @@ public class StoreLegOptions
     /// </summary>
     public List<SourceOptions> Sources { get; set; } = [];
 
+    /// <summary>Stores that have their own CA, certificate name or account.</summary>
+    public List<StoreAccessOptions> Access { get; set; } = [];
+
     /// <summary>Returns the source addresses for the store that has this host, or null if there are none.</summary>
     public SourceAddresses? SourcesAt(string host, IRouter router) => Sources.Count == 0 ? null : SourcesOf(
         router?.Stores.FirstOrDefault(store => Sources.Exists(entry => entry.Store == store.Id)
@@ -83,6 +87,16 @@ public class StoreLegOptions
             yield return $"{path}:{nameof(Sources)}: there are several entries for {(twice.Length == 0 ? "all stores" : twice)}; join them.";
         }
 
+        foreach (var error in Access.SelectMany((entry, index) => entry.Validate($"{path}:{nameof(Access)}:{index}")))
+        {
+            yield return error;
+        }
+
+        if (Access.CountBy(entry => entry.Store).FirstOrDefault(store => store.Value > 1).Key is { } repeated)
+        {
+            yield return $"{path}:{nameof(Access)}: there are several entries for {repeated}; join them.";
+        }
+
         foreach (var error in Health.Validate($"{path}:{nameof(Health)}"))
         {
             yield return error;
@@ -93,9 +107,10 @@ public class StoreLegOptions
             yield return $"{path}:{nameof(SieveExtensions)}: give names of Sieve extensions with blanks in between, like fileinto vacation.";
         }
 
-        if (Login == StoreLoginMethod.Master && string.IsNullOrEmpty(MasterUser))
+        if (Login is StoreLoginMethod.Master or StoreLoginMethod.Common && string.IsNullOrEmpty(MasterUser)
+            && Access.TrueForAll(entry => entry.MasterUser.Length == 0))
         {
-            yield return $"{path}:MasterUser: login is 'master', so name the proxy's account at the stores.";
+            yield return $"{path}:MasterUser: login is '{Login.ToString().ToLowerInvariant()}', so name the proxy's account at the stores.";
         }
 
         if (Login == StoreLoginMethod.Token && string.IsNullOrEmpty(TokenKeyFile))

@@ -7,6 +7,9 @@ namespace MailProxy.Proxy.Login.Connect;
 /// <param name="stores">Has the source addresses. Null for relays.</param>
 internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls, string hostName, StoreLegOptions? stores = null) : IStoreProbe
 {
+    /// <summary>The account with which the test logs in at a relay; null for none.</summary>
+    public MasterAccount? Account { get; init; }
+
     public async Task<ProbeProblem?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
     {
         var problem = new ProbeProblem("no address");
@@ -60,7 +63,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
                 await ProxyHeaderToStore.SendAsync(connection, store, session: null, cancellationToken);
             }
 
-            var settings = tls.SettingsFor(endpoint.Address);
+            var settings = tls.SettingsFor(store.Id, endpoint.Address);
             var isImplicit = service is StoreService.Imaps or StoreService.Pop3s || store.Tls == StoreTlsMode.Implicit
                 || (service == StoreService.Http && store.Tls != StoreTlsMode.None);
             if (isImplicit && await connection.Tls()!.BecomeClientAsync(settings, cancellationToken) is var outcome and not TlsOutcome.Done)
@@ -79,7 +82,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
                 StoreService.Pop3 or StoreService.Pop3s => (await Pop3StoreDialogue.OpenAsync(wire, leg, cancellationToken), "QUIT\r\n"),
                 StoreService.Sieve => (await SieveStoreDialogue.OpenAsync(wire, leg, cancellationToken), "LOGOUT\r\n"),
                 StoreService.Lmtp => (await OpenAsync(wire, leg, "LHLO", cancellationToken), "QUIT\r\n"),
-                StoreService.Submission => (await OpenAsync(wire, leg, "EHLO", cancellationToken), "QUIT\r\n"),
+                StoreService.Submission or StoreService.Smtp => (await OpenAsync(wire, leg, "EHLO", cancellationToken), "QUIT\r\n"),
                 _ => (null, ""),
             };
             if (failed is not null)
@@ -107,6 +110,15 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
     private static ProbeProblem ProblemOf(FailureReport report) =>
         new(report.Reason, IsOfCertificate: report.Cause == FailureCause.StoreCertificate);
 
-    private static async ValueTask<FailureReport?> OpenAsync(ProtocolConnection wire, StoreLeg leg, string hello, CancellationToken cancellationToken) =>
-        (await SmtpStoreOpening.OpenAsync(wire, leg, hello, tellClientAddress: false, cancellationToken)).Report;
+    private async ValueTask<FailureReport?> OpenAsync(ProtocolConnection wire, StoreLeg leg, string hello, CancellationToken cancellationToken)
+    {
+        var opened = await SmtpStoreOpening.OpenAsync(wire, leg, hello, tellClientAddress: false, cancellationToken);
+        if (!opened.IsDone || Account is null)
+        {
+            return opened.Report;
+        }
+
+        var login = new StoreLeg(leg.Node, Account.User, StoreLoginMethod.Password, null, Account.Password, null, 0, null, null, 1, hostName);
+        return await StoreOpener.LogInAsync(wire, login, opened.Value, cancellationToken);
+    }
 }

@@ -45,7 +45,8 @@ public static class RouteInspection
 
         // A session of this user would try this address before all others.
         var endpoint = CandidateOrder.Of(store, port.Service, user) is [var first, ..] ? first.For(port.Service) : null;
-        var login = protocol is MailProtocol.Mx or MailProtocol.Lmtp ? "lmtp" : StoreLoginMethods.Of(store, stores.Login)?.ToString().ToLowerInvariant();
+        var login = port.Service.TakesMail()
+            ? port.Service.ToString().ToLowerInvariant() : StoreLoginMethods.Of(store, stores.Login)?.ToString().ToLowerInvariant();
         return (
             endpoint?.ToString() ?? string.Create(CultureInfo.InvariantCulture, $"{store.Address}:{number}"),
             port.IsImplicit ? "implicit" : store.Tls.ToString().ToLowerInvariant(), login,

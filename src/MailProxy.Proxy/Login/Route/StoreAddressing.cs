@@ -74,6 +74,6 @@ internal sealed class StoreAddressing(IRouter router, StoreLegOptions options)
         MailProtocol.Pop3 => [StoreService.Pop3, StoreService.Pop3s],
         MailProtocol.Submission => [StoreService.Submission],
         MailProtocol.Sieve => [StoreService.Sieve],
-        _ => [StoreService.Lmtp],
+        _ => [StoreService.Lmtp, StoreService.Smtp],
     };
 }

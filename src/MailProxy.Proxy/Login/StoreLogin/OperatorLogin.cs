@@ -11,9 +11,9 @@ public sealed class OperatorLogin(IMailTransport transport, StoreLegOptions opti
     public async Task<ConnectionContext> LogInAsync(StoreNode store, MailProtocol protocol, string user, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(store);
-        var method = StoreLoginMethods.Of(store, options.Login) switch
+        var method = StoreLoginMethods.ForCommands(store, options) switch
         {
-            StoreLoginMethod.Master when master is null => throw new IOException("Stores:MasterUser is not set"),
+            StoreLoginMethod.Master or StoreLoginMethod.Common when master is null => throw new IOException("Stores:MasterUser is not set"),
             StoreLoginMethod.Token when tokens is null => throw new IOException("Stores:TokenKeyFile is not set"),
             StoreLoginMethod.Password or StoreLoginMethod.Bearer => throw new IOException("the store takes only the user's own password or token"),
             var known => known ?? throw new IOException($"there is no login method '{store.Login}'"),
@@ -31,14 +31,15 @@ public sealed class OperatorLogin(IMailTransport transport, StoreLegOptions opti
         {
             await connection.ReturnHomeAsync();
             await ProxyHeaderToStore.SendAsync(connection, store, session: null, cancellationToken);
-            var settings = tls.SettingsFor(address);
+            var settings = tls.SettingsFor(store.Id, address);
             if (port.IsImplicit && await connection.Tls()!.BecomeClientAsync(settings, cancellationToken) is var outcome and not TlsOutcome.Done)
             {
                 throw new IOException(HandshakeProblem.Of(connection, outcome));
             }
 
             var upgrade = !port.IsImplicit && store.Tls == StoreTlsMode.StartTls ? settings : null;
-            var leg = new StoreLeg(store, user, method, master, secret, upgrade, 0, null, null, 1, "");
+            var (sent, password) = method == StoreLoginMethod.Common ? (StoreLoginMethod.Password, master!.Password) : (method, secret);
+            var leg = new StoreLeg(store, user, sent, master, password, upgrade, 0, null, null, 1, "");
             IStoreDialogue dialogue = protocol switch
             {
                 MailProtocol.Pop3 => new Pop3.Pop3StoreDialogue(tellClientAddress: false),

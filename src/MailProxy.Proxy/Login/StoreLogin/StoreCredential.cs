@@ -12,23 +12,50 @@ internal sealed class StoreCredential : IDisposable
 
     public Secret Secret { get; }
 
+    /// <summary>The proxy's account at the store, for <see cref="StoreLoginMethod.Master"/>.</summary>
+    public MasterAccount? Master { get; private init; }
+
+    /// <summary>The client's password, whatever the store's login method is.</summary>
+    public static Outcome<StoreCredential> ForTrial(StoreNode node, LoginAttempt attempt, ProxySettings settings)
+    {
+        if (StoreLoginMethods.Of(node, settings.Stores.Login) == StoreLoginMethod.Common)
+        {
+            return Refused($"{node.Id} has the login 'common', so it does not know its users' passwords: use another directory provider for them");
+        }
+
+        return new StoreCredential(StoreLoginMethod.Password, attempt.Secret, null);
+    }
+
     /// <summary>
     /// Chooses the login method and secret for a store. Fails if the store's Consul service names an unknown method, or if neither the proxy nor the client has
     /// a secret for the method. After a failure, the client is told to try again later, and the log tells operators what to configure.
     /// </summary>
     /// <param name="master">The master user (an administrator who logs in as the user). Null if the client sent the user's own password.</param>
+    /// <param name="isUnchecked">True if the directory has left the client's password to the store.</param>
     public static Outcome<StoreCredential> For(
-        StoreNode node, DirectoryUser user, string? master, LoginAttempt attempt, ProxySettings settings, string protocol, ulong sessionNumber)
+        StoreNode node, DirectoryUser user, string? master, LoginAttempt attempt, ProxySettings settings, string protocol, ulong sessionNumber,
+        bool isUnchecked = false)
     {
         if (StoreLoginMethods.Of(node, settings.Stores.Login) is not { } method)
         {
             return Outcome<StoreCredential>.Failed(ProxyFailure.NoRoute, $"{node.Id} asks for the login method '{node.Login}', which does not exist");
         }
 
+        var account = settings.MasterAt(node);
         switch (method)
         {
-            case StoreLoginMethod.Master when settings.Master is null:
+            case StoreLoginMethod.Master when account is null:
                 return Refused($"{node.Id} asks for login 'master', but this proxy has no account there: set Stores:MasterUser and Stores:MasterPasswordFile");
+            case StoreLoginMethod.Common when isUnchecked:
+                return Refused(
+                    "with the login 'common', nobody would check the client's password: "
+                    + "if the directory does, set Directory:HttpAuth:ChecksPasswords");
+            case StoreLoginMethod.Common when account is null:
+                return Refused(
+                    $"{node.Id} asks for login 'common', but this proxy has no password for it: "
+                    + "set Stores:MasterUser and Stores:MasterPasswordFile");
+            case StoreLoginMethod.Common:
+                return new StoreCredential(StoreLoginMethod.Password, account.Password, null);
             case StoreLoginMethod.Token when settings.Tokens is null:
                 return Refused($"{node.Id} asks for login 'token', but this proxy cannot sign any: set Stores:TokenKeyFile");
             case StoreLoginMethod.Token:
@@ -37,7 +64,7 @@ internal sealed class StoreCredential : IDisposable
             case StoreLoginMethod.Password or StoreLoginMethod.Bearer:
                 return OfClient(node, method, user, master, attempt);
             default:
-                return new StoreCredential(method, attempt.Secret, null);
+                return new StoreCredential(method, attempt.Secret, null) { Master = account };
         }
     }
 

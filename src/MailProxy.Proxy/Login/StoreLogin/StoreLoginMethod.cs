@@ -24,4 +24,7 @@ public enum StoreLoginMethod
     /// password cannot log in.
     /// </summary>
     Bearer,
+
+    /// <summary>The proxy sends the user's name with the password of its own account, which all users have at the store.</summary>
+    Common,
 }

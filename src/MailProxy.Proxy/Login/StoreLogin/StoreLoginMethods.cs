@@ -14,6 +14,18 @@ public static class StoreLoginMethods
         "master" => StoreLoginMethod.Master,
         "password" => StoreLoginMethod.Password,
         "bearer" => StoreLoginMethod.Bearer,
+        "common" => StoreLoginMethod.Common,
         _ => null,
     };
+
+    /// <summary>
+    /// Returns how a command logs in, which has no user's password. At a store that users reach with their own, it needs
+    /// an account of that store: the common one must not be shown to a store that was not set up for it.
+    /// </summary>
+    public static StoreLoginMethod? ForCommands(StoreNode node, StoreLegOptions options)
+    {
+        var method = Of(node, options.Login);
+        var hasAccount = options.Access.Exists(access => access.Store == node.Id && access.MasterUser.Length > 0);
+        return method is StoreLoginMethod.Password or StoreLoginMethod.Bearer && hasAccount ? StoreLoginMethod.Master : method;
+    }
 }

@@ -50,6 +50,10 @@ internal sealed class StoreSaslExchange
     public const string Lacks =
         "it offers neither OAUTHBEARER nor XOAUTH2, and the client's token must not be sent as a password: configure one of them there, or use another login for this store";
 
+    /// <summary>The log text for the login method master at Courier, which ignores the authorization identity.</summary>
+    public const string IsCourier = "it is a Courier, which would open the mailbox of the proxies' own account for every user: "
+        + "register it with the login 'common' (docs/stores.md)";
+
     /// <summary>
     /// Returns the SASL mechanism for a password, or null if the server offers no suitable mechanism. Exchange and Office 365 offer only LOGIN
     /// (draft-murchison-sasl-login). The proxy's master account cannot use LOGIN, because LOGIN cannot name another user.

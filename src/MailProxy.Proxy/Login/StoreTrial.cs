@@ -1,0 +1,98 @@
+using MailProxy.Proxy.Pop3;
+
+namespace MailProxy.Proxy.Login;
+
+/// <summary>
+/// Checks a password for the directory provider <c>store</c>: logs in at the user's store, and out again. It takes the
+/// steps of every login, and so obeys holds, places, queues and referrals.
+/// </summary>
+internal sealed class StoreTrial(LoginServices services, IRouter router, ulong sessionNumber)
+{
+    private static readonly MailProtocol[] Others = [MailProtocol.Imap, MailProtocol.Pop3, MailProtocol.Submission, MailProtocol.Sieve];
+
+    public async Task<AuthenticationResult> RunAsync(DirectoryUser user, AuthenticationRequest request, CancellationToken stop)
+    {
+        if (LockNames.NoteOf(router.Locks, user.Name) is { } note)
+        {
+            return new(AuthenticationOutcome.Disabled, user, $"locked: {note}") { IsLocked = true };
+        }
+
+        var session = SessionFor(user, request);
+        using var deadline = new SessionDeadline(services.Deadlines, services.Settings.Limits.PreLogin, CancellationToken.None, stop);
+        var attempt = new LoginAttempt(user.Name, "", request.Secret, request.Mechanism);
+        using var login = UserLogin.ForTrial(user, session, services, deadline, attempt, DialogueFor(session.Listener.Protocol!.Value));
+        var failure = await TryAsync(login, session, stop);
+        var protocol = ProtocolNames.Of(session.Listener.Protocol.Value);
+        request.Trace?.Invoke($"the login was tried by {protocol} at {session.Route?.Store?.Key ?? "no store"}");
+        return failure switch
+        {
+            null => new(AuthenticationOutcome.Authenticated, user, $"accepted by {session.Route!.StoreId}"),
+            { IsAboutCredentials: true } => new(AuthenticationOutcome.WrongPassword, Detail: failure.Detail),
+            _ => new(AuthenticationOutcome.TemporarilyUnavailable, Detail: failure.Detail) { StoreFault = failure },
+        };
+    }
+
+    private static async Task<FailureReport?> TryAsync(UserLogin login, SessionContext session, CancellationToken stop)
+    {
+        try
+        {
+            LoginStep step = LoginResult.Authenticated;
+            while (!step.IsLast)
+            {
+                step = await login.NextAsync(step.Result);
+            }
+
+            return step.Failure;
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            return new(ProxyFailure.StoreTimeout, "no verdict within Limits:PreLogin", null) { Store = session.Route?.StoreId };
+        }
+        catch (Exception exception) when (exception is IOException or ConnectionAbortedException)
+        {
+            return new(ProxyFailure.StoreUnreachable, exception.Message, null) { Store = session.Route?.StoreId };
+        }
+    }
+
+    // The trial has a session of its own, because several clients may wait for it, and the first may leave.
+    private SessionContext SessionFor(DirectoryUser user, AuthenticationRequest request)
+    {
+        var ends = new DefaultConnectionContext { RemoteEndPoint = request.Client, LocalEndPoint = request.Facts?.Local };
+        var listener = new ListenerOptions { Protocol = ProtocolFor(user, request.Protocol) };
+        var session = new SessionContext(sessionNumber, listener, ends, services.Time, services.Time.GetTimestamp());
+        if (request.Facts is SessionContext { Forwarded: { } forwarded })
+        {
+            session.SpeaksFor(null, forwarded);
+        }
+
+        return session;
+    }
+
+    // A store may allow a user only some protocols. But the proxy serves HTTP and submission also where the store does not.
+    private MailProtocol ProtocolFor(DirectoryUser user, string asked)
+    {
+        var store = router.Route(user.Name, null).Store;
+        bool IsOffered(MailProtocol protocol) => store is not null && StoreConnector.TryFindPort(store, protocol, out _, out _);
+        foreach (var protocol in Others.Where(protocol => ProtocolNames.Of(protocol) == asked))
+        {
+            if (protocol != MailProtocol.Submission || IsOffered(protocol))
+            {
+                return protocol;
+            }
+        }
+
+        return Others.FirstOrDefault(IsOffered, MailProtocol.Imap);
+    }
+
+    private IStoreDialogue DialogueFor(MailProtocol protocol)
+    {
+        var tellsClient = services.Settings.Stores.TellClientAddress;
+        return protocol switch
+        {
+            MailProtocol.Imap => new ImapStoreDialogue(tellsClient),
+            MailProtocol.Pop3 => new Pop3StoreDialogue(tellsClient),
+            MailProtocol.Sieve => new SieveStoreDialogue(tellsClient, services.SieveExtensions),
+            _ => new SmtpStoreDialogue(tellsClient),
+        };
+    }
+}

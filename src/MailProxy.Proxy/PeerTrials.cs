@@ -1,0 +1,53 @@
+using MailProxy.Transport;
+
+namespace MailProxy.Proxy;
+
+/// <summary>Opens connections as sessions would, and ends them before a user or a message is named. For commands.</summary>
+public sealed class PeerTrials(ProxySettings settings, IMailTransport transport, TimeProvider time)
+{
+    /// <summary>The relays of <c>Relay:Smarthost</c>; null if there is none.</summary>
+    public StoreNode? Smarthosts => settings.Relay.Smarthost.Length > 0 && settings.Relay.TryParseSmarthosts(out var addresses)
+        ? new FixedRelays("smarthost", addresses, settings.Relay.SmarthostTls).Node : null;
+
+    /// <summary>Returns null if the store greets, and has a certificate that the proxy accepts.</summary>
+    public Task<ProbeProblem?> TryStoreAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken stop) =>
+        TryAsync(new(transport, settings.StoreTls, settings.HostName, settings.Stores), store, service, endpoint, stop);
+
+    /// <summary>The same for a relay, at which the proxy also logs in if it has an account.</summary>
+    public Task<ProbeProblem?> TryRelayAsync(StoreNode relays, StoreService service, EndpointHealth endpoint, CancellationToken stop)
+    {
+        var probe = new StoreProbe(transport, settings.RelayAccess.Tls, settings.HostName) { Account = settings.RelayAccess.Account };
+        return TryAsync(probe, relays, service, endpoint, stop);
+    }
+
+    /// <summary>Returns null if the milter agrees on a protocol, and otherwise the reason.</summary>
+    public async Task<string?> TryMilterAsync(MilterServerOptions milter)
+    {
+        var facts = new MilterFacts(settings.HostName, "", null, null, "", null, "", null, "");
+        try
+        {
+            await using var session = await MilterSession.OpenAsync(milter, facts, new SocketMilterDialer(), time);
+            return null;
+        }
+        catch (MilterException exception)
+        {
+            return exception.Message;
+        }
+    }
+
+    private async Task<ProbeProblem?> TryAsync(
+        StoreProbe probe, StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken stop)
+    {
+        var patience = settings.Limits.StoreConnect + settings.Stores.Health.ProbeTimeout;
+        using var limit = new CancellationTokenSource(patience, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
+        try
+        {
+            return await probe.ProbeAsync(store, service, endpoint, either.Token);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            return new($"no {(endpoint.IsCutOff ? "connection" : "greeting")} within {patience.TotalSeconds:0} s");
+        }
+    }
+}
