@@ -69,6 +69,9 @@ public sealed class HttpTier : IAsyncDisposable
     /// <summary>Ends all requests of a user, and returns their number.</summary>
     public int KickUser(string user) => _running.KickUser(user);
 
+    /// <inheritdoc cref="RunningRequests.KickUsers"/>
+    public int KickUsers(Func<string, bool> isMeant) => _running.KickUsers(isMeant);
+
     /// <summary>Ends the request with this id. Returns 0 if there is no such request, otherwise 1.</summary>
     public int KickRequest(string id) => _running.Kick(id);
 

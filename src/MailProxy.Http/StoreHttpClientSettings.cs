@@ -4,11 +4,11 @@ namespace MailProxy.Http;
 
 /// <summary>TLS and tokens for HTTP connections to stores.</summary>
 /// <param name="Tls">
-/// Takes a store's host name, and returns the CAs and the client certificate to use now. The certificate proves that a request comes from a proxy, so the store
+/// Takes a store's address, and returns the CAs and the client certificate to use now. The certificate proves that a request comes from a proxy, so the store
 /// can trust the header <c>X-MailProxy-User</c>.
 /// </param>
 /// <param name="Tokens">Signs tokens for stores that need a token instead of a certificate; null if no store needs one.</param>
-public sealed record StoreHttpClientSettings(Func<string, TlsClientSettings> Tls, StoreTokenSource? Tokens = null)
+public sealed record StoreHttpClientSettings(Func<System.Net.DnsEndPoint, TlsClientSettings> Tls, StoreTokenSource? Tokens = null)
 {
     /// <summary>Returns the longest time that a request waits while its user is on hold, for example during a move to another store.</summary>
     public Func<TimeSpan> Hold { get; init; } = () => TimeSpan.Zero;

@@ -26,9 +26,9 @@ public sealed class ConsoleSignInTests : IAsyncDisposable
     {
         await StartAsync();
         using var first = await _browser.GetAsync("/console/stores?x=1");
-        Assert.Equal("/console/sign-in?to=%2Fconsole%2Fstores%3Fx%3D1", first.Headers.Location!.OriginalString);
+        Assert.Equal("/console/sign-in?to=%2Fconsole%2Fstores%3Fx%3D1", TargetOf(first));
         using var signedIn = await SignInAsync(token);
-        Assert.Equal("/console/stores", signedIn.Headers.Location!.OriginalString);
+        Assert.Equal("/console/stores", TargetOf(signedIn));
         Assert.Equal($"Zoë {role}", await _browser.GetStringAsync("/console"));
     }
 
@@ -37,7 +37,7 @@ public sealed class ConsoleSignInTests : IAsyncDisposable
     {
         await StartAsync();
         using var refused = await SignInAsync("operators-token-1235");
-        Assert.StartsWith("/console/sign-in?failed=1", refused.Headers.Location!.OriginalString, StringComparison.Ordinal);
+        Assert.StartsWith("/console/sign-in?failed=1", TargetOf(refused), StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.Redirect, (await _browser.GetAsync("/console")).StatusCode);
     }
 
@@ -60,7 +60,7 @@ public sealed class ConsoleSignInTests : IAsyncDisposable
     {
         await StartAsync();
         using var signedIn = await SignInAsync(Token, "https://evil.example/console");
-        Assert.Equal("/console", signedIn.Headers.Location!.OriginalString);
+        Assert.Equal("/console", TargetOf(signedIn));
         Assert.Contains("httponly", signedIn.Headers.GetValues("Set-Cookie").Single(), StringComparison.OrdinalIgnoreCase);
         Assert.Equal(HttpStatusCode.Unauthorized, (await _browser.GetAsync("/v1/node")).StatusCode);
     }
@@ -100,6 +100,13 @@ public sealed class ConsoleSignInTests : IAsyncDisposable
     {
         _browser.Dispose();
         await (_server?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
+
+    // The header is relative, so that it holds below a path of a reverse proxy.
+    private static string TargetOf(HttpResponseMessage answer)
+    {
+        Assert.StartsWith(".", answer.Headers.Location!.OriginalString, StringComparison.Ordinal);
+        return new Uri(answer.RequestMessage!.RequestUri!, answer.Headers.Location).PathAndQuery;
     }
 
     private Task<HttpResponseMessage> SignInAsync(string token, string to = "/console/stores") => _browser.PostAsync(

@@ -101,7 +101,7 @@ public abstract class HttpTierFixture : IAsyncLifetime
 
     internal HttpTier Create(HttpOptions options)
     {
-        var stores = new StoreHttpClientSettings(host => Trusted.ClientSettings(host, Authority.Client("proxy-1")), TokenFor)
+        var stores = new StoreHttpClientSettings(address => Trusted.ClientSettings(address.Host, Authority.Client("proxy-1")), TokenFor)
         {
             Hold = () => Hold,
             Trust = () => Trusted,

@@ -20,7 +20,8 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
             return;
         }
 
-        if (RoleOf(context) is not { } role)
+        var named = NamedTokenOf(context);
+        if ((named?.Role ?? RoleOf(context)) is not { } role)
         {
             logger.LogWarning(
                 "Admin request {Method} {Path} from {Client} refused: no token, or a wrong one", context.Request.Method, context.Request.Path.Value,
@@ -38,13 +39,15 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
             return;
         }
 
-        context.SetRole(role);
+        context.SetRole(role, named?.Name);
         await next(context);
     }
 
     private async Task InvokeConsoleAsync(HttpContext context, RequestDelegate next)
     {
-        var person = RoleOf(context) is { } role ? ConsoleSignIn.PersonWithoutCookie(context, role) : console!.PersonOf(context);
+        var person = NamedTokenOf(context) is { } named ? console!.PersonOf(context, named)
+            : RoleOf(context) is { } role ? ConsoleSignIn.PersonWithoutCookie(context, role)
+            : console!.PersonOf(context);
         if (person is not null)
         {
             context.User = person;
@@ -77,6 +80,12 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
     private static bool IsFromThisMachine(HttpContext context) =>
         context.Connection.RemoteIpAddress is { } client && IPAddress.IsLoopback(client) && context.Request.SentHost().Host is var host
         && (host == "localhost" || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address)));
+
+    private NamedToken? NamedTokenOf(HttpContext context)
+    {
+        var header = context.Request.Headers.Authorization.ToString();
+        return console?.Operators().FirstOrDefault(one => IsRight(one.Token, header));
+    }
 
     // Returns the client's role, or null if the client has no access.
     private AdminRole? RoleOf(HttpContext context)

@@ -13,6 +13,9 @@ namespace MailProxy.Http.Admin;
 /// </summary>
 public sealed class AdminClient : IDisposable
 {
+    /// <summary>Marks a request as a part of a command that writes its own audit line.</summary>
+    public const string AuditedHeader = "MailProxy-Audited";
+
     private readonly HttpClient _http;
     private readonly AdminClientSettings _settings;
 
@@ -145,6 +148,7 @@ public sealed class AdminClient : IDisposable
         try
         {
             using var request = new HttpRequestMessage(method, new Uri(node, path));
+            request.Headers.Add(AuditedHeader, "1");
             request.Content = json is null ? null : new ByteArrayContent(json) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
             request.Headers.Authorization = _settings.Token is null ? null : new AuthenticationHeaderValue("Bearer", _settings.Token.Reveal());
             using var response = await _http.SendAsync(request, cancellationToken);

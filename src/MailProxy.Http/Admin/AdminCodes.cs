@@ -11,6 +11,12 @@ public static class AdminCodes
     /// <summary>A rule of the directory forbids the login, whatever the password is.</summary>
     public const string NotAllowed = "not_allowed";
 
+    /// <summary>The directory had no user with this name.</summary>
+    public const string UnknownUser = "unknown_user";
+
+    /// <summary>The directory had disabled the account.</summary>
+    public const string Disabled = "disabled";
+
     /// <summary>The proxy refuses the store's certificate.</summary>
     public const string StoreCertificate = "store_certificate";
 

@@ -4,4 +4,5 @@ namespace MailProxy.Http.Admin;
 /// <param name="Arguments">The command line without the program's name.</param>
 /// <param name="Input">The lines that the command reads, such as a new password.</param>
 /// <param name="Operator">The person who runs the command, as <c>name@machine</c>. The node logs this name, but cannot verify it.</param>
-public sealed record AdminCommand(IReadOnlyList<string> Arguments, string Input = "", string Operator = "");
+/// <param name="Zones">The operator's time zone, in forms such as <c>Europe/Berlin</c> and <c>+01:00</c>. The node takes the first that it knows.</param>
+public sealed record AdminCommand(IReadOnlyList<string> Arguments, string Input = "", string Operator = "", IReadOnlyList<string>? Zones = null);

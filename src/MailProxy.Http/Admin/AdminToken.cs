@@ -11,10 +11,19 @@ public sealed class AdminToken
     /// <summary>Maximum length of a token. If a file has more octets than this, the setting probably names the wrong file.</summary>
     public const int MostLength = 512;
 
-    private readonly string _text;
+    private readonly string? _text;
     private readonly byte[] _digest;
 
     private AdminToken(string text) => (_text, _digest) = (text, SHA256.HashData(Encoding.ASCII.GetBytes(text)));
+
+    private AdminToken(byte[] digest) => _digest = digest;
+
+    /// <summary>The SHA-256 of the token, in hexadecimal. A node needs no more to check it.</summary>
+    public string Digest => Convert.ToHexStringLower(_digest);
+
+    /// <summary>Returns a token that can be checked, but not sent. Null if the text is no <see cref="Digest"/>.</summary>
+    public static AdminToken? OfDigest(string digest) =>
+        digest.Length == 2 * SHA256.HashSizeInBytes && digest.All(char.IsAsciiHexDigit) ? new(Convert.FromHexString(digest)) : null;
 
     /// <summary>Returns the reason why a text is not a valid token; null if it is valid. The message does not quote the text, which may be a secret.</summary>
     public static string? Problem(string text) => text switch
@@ -44,7 +53,7 @@ public sealed class AdminToken
         CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(Sign(text)), Encoding.UTF8.GetBytes(signature));
 
     /// <summary>The token itself, for the Authorization header.</summary>
-    internal string Reveal() => _text;
+    internal string Reveal() => _text ?? throw new InvalidOperationException("Only the digest of this token is known.");
 
     public override string ToString() => "***";
 }

@@ -22,6 +22,9 @@ public sealed record AdminUser(
 
     /// <summary>Who has locked the user, and when. Null if the user is not locked.</summary>
     public string? Locked { get; init; }
+
+    /// <summary>The name of that lock: the user's, or <c>@domain</c>. Null if there is none, and from older proxies.</summary>
+    public string? LockName { get; init; }
 }
 
 /// <param name="Since">The time at which the client connected.</param>

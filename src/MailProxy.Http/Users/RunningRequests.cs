@@ -36,6 +36,9 @@ internal sealed class RunningRequests : IDisposable
     /// <summary>Ends all requests of a user, and returns their number.</summary>
     public int KickUser(string user) => End(Of(user));
 
+    /// <summary>Ends all requests of the users who match, and returns their number.</summary>
+    public int KickUsers(Func<string, bool> isMeant) => End(Of(null).Where(request => isMeant(request.User)));
+
     /// <summary>Ends the request with this id. Returns 0 if there is no such request, otherwise 1.</summary>
     public int Kick(string id) => End(Of(null).Where(request => request.Id == id));
 

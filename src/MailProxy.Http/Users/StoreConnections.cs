@@ -50,7 +50,7 @@ internal sealed class StoreConnections : IDisposable
         ValueTask<Stream> ConnectClearAsync(DnsEndPoint address, CancellationToken stop) => ConnectAsync(address, null, stop);
 
         ValueTask<Stream> ConnectEncryptedAsync(DnsEndPoint address, CancellationToken stop) =>
-            ConnectAsync(address, _options.GetValue(settings.Tls(address.Host), static t => ClientTls.Options(t.Authorities, t.ClientCertificate)), stop);
+            ConnectAsync(address, _options.GetValue(settings.Tls(address), OptionsOf), stop);
     }
 
     private delegate ValueTask<Stream> Connect(DnsEndPoint address, CancellationToken stop);
@@ -73,6 +73,13 @@ internal sealed class StoreConnections : IDisposable
         {
             connections.Dispose();
         }
+    }
+
+    private static SslClientAuthenticationOptions OptionsOf(TlsClientSettings tls)
+    {
+        var options = ClientTls.Options(tls.Authorities, tls.ClientCertificate);
+        options.TargetHost = tls.TargetHost.TrimEnd('.'); // RFC 6066 3
+        return options;
     }
 
     private static HttpMessageInvoker Create(Connect connect, bool keepsConnections = true) => new(HandlerOf(connect, keepsConnections));
@@ -143,7 +150,7 @@ internal sealed class StoreConnections : IDisposable
             await encrypted.AuthenticateAsClientAsync(
                 new SslClientAuthenticationOptions
                 {
-                    TargetHost = address.Host.TrimEnd('.'), // RFC 6066 3
+                    TargetHost = tls.TargetHost,
                     EnabledSslProtocols = tls.EnabledSslProtocols,
                     CertificateChainPolicy = tls.CertificateChainPolicy,
                     ClientCertificateContext = tls.ClientCertificateContext,
