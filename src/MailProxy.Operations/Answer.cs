@@ -3,7 +3,10 @@ namespace MailProxy.Operations;
 /// <summary>The result of an operation, or a report of its progress. The public properties are the JSON of <c>--json</c> and of the admin API.</summary>
 public abstract record Answer
 {
-    internal virtual int ExitCode => IsGood && Silent.Count == 0 ? 0 : 1;
+    internal virtual int ExitCode => IsGood && Silent.Count == 0 && Unreached is null ? 0 : 1;
+
+    /// <summary>A sentence about the proxies that have missed a change in Consul, or null if none has.</summary>
+    internal string? Unreached { get; init; }
 
     internal virtual bool IsGood => true;
 
@@ -12,6 +15,11 @@ public abstract record Answer
 
     /// <summary>What is written as JSON; null for nothing.</summary>
     internal virtual object? Body => this;
+
+    /// <summary>Returns a sentence for each reason why this answer is incomplete.</summary>
+    internal IEnumerable<string> Gaps(bool isChange) => Silent
+        .Select(proxy => $"{proxy.Node} does not answer, so {(isChange ? "the change may not have reached it" : "this list is incomplete")}: {proxy.Problem}")
+        .Append(Unreached).OfType<string>().Select(ControlCharacters.Escape);
 
     /// <summary>Returns the type of <see cref="Body"/> for a type of answer.</summary>
     internal static Type BodyTypeOf(Type answer) => answer.BaseType is { IsGenericType: true } wrapper ? wrapper.GenericTypeArguments[0] : answer;

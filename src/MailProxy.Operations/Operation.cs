@@ -59,10 +59,11 @@ internal sealed record Operation(
         Parameters.Where(parameter => parameter.TextOf(request) is not null).ToDictionary(parameter => parameter.Name, parameter => parameter.TextOf(request)!);
 
     /// <summary>Returns the command line that asks for the same.</summary>
-    public string WordsOf(Request request) => string.Join(' ', [Command, .. Parameters.Select(parameter => parameter.WordOf(request)).OfType<string>()]);
+    public string WordsOf(Request request) => string.Join(
+        ' ', [Command, .. Parameters.OrderBy(parameter => parameter.Rules is OptionAttribute).Select(parameter => parameter.WordOf(request)).OfType<string>()]);
 
     /// <summary>Returns null if the answer has no JSON.</summary>
-    public string? JsonOf(Answer answer) => answer.Body is { } body ? JsonSerializer.Serialize(body, Json) : null;
+    public string? JsonOf(Answer answer) => answer.Body is { } body ? ControlCharacters.EscapeInJson(JsonSerializer.Serialize(body, Json)) : null;
 
     /// <exception cref="OperationException">The operation was refused, has failed, or was interrupted.</exception>
     public async Task<Answer> RunAsync(OperationCall call, Request request)

@@ -23,6 +23,12 @@ internal sealed record OperationCall
     /// <summary>True if the operator runs this process, and so may name any of this machine's files.</summary>
     public bool IsInTerminal { get; init; }
 
+    /// <summary>The time zone in which the operator types and reads times.</summary>
+    public TimeZoneInfo Zone { get; init; } = TimeZoneInfo.Local;
+
+    /// <summary>True if the operator may only look, and so may not learn who writes to whom.</summary>
+    public bool IsReader { get; init; }
+
     public OldCopies.WrittenFiles SetAside { get; } = new();
 
     /// <summary>Not null while a node continues or cleans up a job by itself.</summary>

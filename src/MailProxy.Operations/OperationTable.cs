@@ -1,7 +1,9 @@
 using MailProxy.Moves.Locating;
 using MailProxy.Moves.OldCopies;
+using MailProxy.Operations.Audit;
 using MailProxy.Operations.Jobs;
 using MailProxy.Operations.Locating;
+using MailProxy.Operations.Locks;
 using MailProxy.Operations.Mail;
 using MailProxy.Operations.Moving;
 using MailProxy.Operations.OldCopies;
@@ -28,22 +30,31 @@ internal static class OperationTable
             new ApiRoute("GET", "/status", "List what is wrong, who feels it, since when, and what to do.")) with { FailureCode = StatusAnswer.Unknown },
         Operation.Of<MailRequest, MailAnswer>(
             "mail", "Find out what became of a message, at all proxies.", Effect.ShowsMail, MailOperations.SearchAsync,
-            new ApiRoute("GET", "/mail", "Find out what became of a message. Needs the full token.", "to", "from", "message-id", "since", "until", "limit")),
+            new ApiRoute(
+                "GET", "/mail", "Find out what became of a message. Needs the full token.", "to", "from", "message-id", "since", "until", "limit",
+                "fate", "store", "client", "zone")),
         Operation.Of<SendersRequest, SendersAnswer>(
             "senders", "List the users who sent to most recipients in other domains in the last hour.", Effect.Looks, MailOperations.ListSendersAsync,
             new ApiRoute("GET", "/senders", "List the users who sent to most recipients in other domains in the last hour.", "limit")),
         Operation.Of<TrafficRequest, TrafficAnswer>(
-            "traffic", "Count the logins and the mail of each store.", Effect.Looks, ActivityOperations.ReadTrafficAsync,
-            new ApiRoute("GET", "/traffic", "Count logins, sessions and mail: for the last hour, and for each store's last minute.")),
+            "traffic", "Count the logins and the mail of each store.", Effect.Looks, TrafficOperation.ReadTrafficAsync,
+            new ApiRoute("GET", "/traffic", "Count logins, sessions and mail: for the last hour, and for each store's last minute.", "day")),
         Operation.Of<AuditRequest, AuditAnswer>(
-            "audit", "List the latest changes by the API and the console, and searches of mail.", Effect.Looks, ActivityOperations.ReadAuditAsync,
-            new ApiRoute("GET", "/audit", "List the latest changes by the API and the console, and searches of mail.", "limit")),
+            "audit", "List the latest changes by operators, and searches of mail.", Effect.Looks, AuditOperations.ReadAsync,
+            new ApiRoute("GET", "/audit", "List the latest changes by operators, and searches of mail.", "limit")),
         Operation.Of<LostRoutesRequest, LostRoutesAnswer>(
             "routes lost", "List the routes that proxies use and Consul has lost. The JSON fits 'consul kv import'.", Effect.Looks, RouteLossOperations.ListAsync,
             new ApiRoute("GET", "/routes/lost", "List the routes that proxies use and Consul has lost.", "node")),
         Operation.Of<AcceptLossRequest, AcceptedLoss>(
             "routes accept-loss", "Give up the routes that Consul has lost. Their users go where the other rules lead, without their mail.", Effect.Changes,
             RouteLossOperations.AcceptAsync, new ApiRoute("POST", "/routes/accept-loss", "Give up the routes that Consul has lost.")),
+        Operation.Of<AcceptUserLossRequest, AcceptedUserLoss>(
+            "directory accept-loss", "Confirm that the users whom the directory has lost are closed accounts. Their mail bounces from then on.",
+            Effect.Changes, UserOperations.AcceptLossAsync,
+            new ApiRoute("POST", "/directory/accept-loss", "Let mail for the users whom the directory has lost bounce.")),
+        Operation.Of<LocksRequest, LocksAnswer>(
+            "locks", "List the locks of users and domains, with who has set them and why.", Effect.Looks, LockOperations.ListAsync,
+            new ApiRoute("GET", "/locks", "List the locks of users and domains.")),
         Operation.Of<RouteRequest, RouteAnswer>(
             "route", "Show the store of a user, and why.", Effect.Looks, RouteOperation.FindAsync,
             new ApiRoute("GET", "/users/{user}/route", "Show the store of a user, and why.", "protocol")) with { Json = OperationJson.Routes },
@@ -62,12 +73,12 @@ internal static class OperationTable
             new ApiRoute("GET", "/users/{user}", "Tell why a user cannot log in.", "protocol", "client", "no-locate")),
         Operation.Of<FindUsersRequest, FoundUsers>(
             "user find", "List users by a part of their name.", Effect.Looks, UserOperations.FindAsync,
-            new ApiRoute("GET", "/users", "List users by a part of their name.") { Needs = ["part"] }),
+            new ApiRoute("GET", "/users", "List users by a part of their name.", "details") { Needs = ["part"] }),
         Operation.Of<LockUserRequest, LockAnswer>(
-            "user lock", "Stop a user's logins and sending on all proxies, and end the sessions. Mail still arrives.", Effect.Changes, LockOperation.SetAsync,
-            new ApiRoute("POST", "/users/{user}/lock", "Stop a user's logins and sending, and end the sessions.")),
+            "user lock", "Stop a user's logins and sending on all proxies, and end the sessions. Mail still arrives.", Effect.Changes, LockOperations.SetUserAsync,
+            new ApiRoute("POST", "/users/{user}/lock", "Stop a user's logins and sending, and end the sessions.", "reason")),
         Operation.Of<UnlockUserRequest, LockAnswer>(
-            "user unlock", "Let a locked user log in again.", Effect.Changes, LockOperation.SetAsync,
+            "user unlock", "Let a locked user log in again.", Effect.Changes, LockOperations.SetUserAsync,
             new ApiRoute("POST", "/users/{user}/unlock", "Let a locked user log in again.")),
         Operation.Of<TestLoginRequest, TestLoginAnswer>(
             "user test", "Try a password or token at the directory, like a login. Asks for it (or reads a line of standard input).",
@@ -130,7 +141,7 @@ internal static class OperationTable
             { IsLive = true, Reports = [typeof(TraceLine)] })),
 
         Operation.Of<ProxiesRequest, ProxiesAnswer>(
-            "proxies", "List the running proxies, drain one, or make one read its configuration again.", Effect.Looks, ProxyOperations.ListAsync,
+            "proxies", "List the proxies, drain one, or make one read its configuration again.", Effect.Looks, ProxyOperations.ListAsync,
             new ApiRoute("GET", "/proxies", "List the proxies, and what needs care.")),
         Operation.Of<DrainProxyRequest, DrainingProxy>(
             "proxies drain",
@@ -144,7 +155,7 @@ internal static class OperationTable
             "proxies reload", "Make a proxy read its configuration and certificates again; no session ends.", Effect.Changes, ProxyOperations.ReloadAsync,
             new ApiRoute("POST", "/proxies/{node}/reload", "Let a proxy read its configuration.")),
         Operation.Of<ForgetProxyRequest, ForgottenProxy>(
-            "proxies forget", "Stop waiting for a proxy that is switched off and does not come back.", Effect.Changes, ProxyOperations.ForgetAsync,
+            "proxies forget", "Stop waiting for a proxy that is switched off and does not come back.", Effect.Changes, ForgetOperation.ForgetAsync,
             new ApiRoute("DELETE", "/proxies/{node}", "Stop waiting for a proxy that is switched off and does not come back.")),
         Operation.Of<CertificatesRequest, CertificatesAnswer>(
             "certificates", "List the certificates that each proxy serves, or renew the one from ACME.", Effect.Looks, CertificateOperations.ListAsync,
@@ -196,6 +207,13 @@ internal static class OperationTable
         Operation.Of<ServerOnlineRequest, ServerStateAnswer>(
             "servers online", "Let a drained server have users again.", Effect.Changes, ServerOperations.SetStateAsync,
             new ApiRoute("POST", "/servers/{store}/{server}/online", "Give users to a server again.")) with { Json = OperationJson.Line },
+        Operation.Of<SwitchServerRequest, ServerStateAnswer>(
+            "servers switch", "Give all users of a store to its standby, or back. If this command is interrupted, the proxies go on.", Effect.Changes,
+            StandbyOperations.SwitchAsync,
+            new ApiRoute("POST", "/servers/{store}/{server}/switch", "Give all users of a store to this server.", "force")) with { Json = OperationJson.Line },
+        Operation.Of<ServerCaughtUpRequest, ServerStateAnswer>(
+            "servers caught-up", "Say that a server's copy has all mail, so that it may take over.", Effect.Changes, StandbyOperations.SetCaughtUpAsync,
+            new ApiRoute("POST", "/servers/{store}/{server}/caught-up", "Say that a server's copy has all mail.")) with { Json = OperationJson.Line },
 
         Operation.Of<SlotsRequest, SlotsAnswer>(
             "slots", "Show which store has which slots, or change it.", Effect.Looks, StoreOperations.ListSlotsAsync,
@@ -213,6 +231,12 @@ internal static class OperationTable
             MoveOperations.MoveDomainAsync,
             ManyMoves("/domains/{domain}/move", "Move the users of a domain to a store, and then change the domain's key.") with { Needs = ["store"] })),
 
+        Operation.Of<LockDomainRequest, LockAnswer>(
+            "domain lock", "Stop the logins and the sending of all users of a domain, and end their sessions. Mail still arrives.", Effect.Changes,
+            LockOperations.SetDomainAsync, new ApiRoute("POST", "/domains/{domain}/lock", "Stop the logins and the sending of a domain's users.", "reason")),
+        Operation.Of<UnlockDomainRequest, LockAnswer>(
+            "domain unlock", "End the lock of a domain. Locks of single users stay.", Effect.Changes, LockOperations.SetDomainAsync,
+            new ApiRoute("POST", "/domains/{domain}/unlock", "End the lock of a domain.")),
         Operation.Of<PinsRequest, PinsAnswer>(
             "pins", "List and count the pins, export them, or remove the needless ones.", Effect.Looks, PinOperations.ListAsync,
             new ApiRoute("GET", "/pins", "List and count the pins.", "store", "limit")),
@@ -229,7 +253,7 @@ internal static class OperationTable
             "jobs follow", "Show a job's progress until it ends. The exit code is 0 if it is done.", Effect.Looks, JobOperations.FollowAsync,
             new ApiRoute("GET", "/jobs/{job}/follow", "Show a job's progress until it ends.") { IsLive = true, Reports = [typeof(JobAnswer)] })),
         Operation.Of<StopJobRequest, JobAnswer>(
-            "jobs stop", "Stop a job. Its node finishes or undoes the moves that have begun.", Effect.Changes, JobOperations.StopAsync,
+            "jobs stop", "Stop a job: its node finishes or undoes the moves that have begun. Or give a failed job up.", Effect.Changes, JobOperations.StopAsync,
             new ApiRoute("POST", "/jobs/{job}/stop", "Stop a job, and wait until it has ended.")),
     ];
 

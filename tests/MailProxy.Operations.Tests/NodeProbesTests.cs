@@ -78,10 +78,10 @@ public sealed class NodeProbesTests
         await using var proxy = new WatchedProxy { Dropped = 1 };
         await using var watch = new NodeWatch(proxy.Node);
         watch.Start();
-        await Eventually.TrueAsync(() => watch.Samples.Read().Samples.Count >= 2, between: () => proxy.Pass(1));
+        await Eventually.TrueAsync(() => watch.Samples.Read(withDay: false).Samples.Count >= 2, between: () => proxy.Pass(1));
 
         Assert.Empty(proxy.Probed);
-        Assert.All(watch.Samples.Read().Samples, sample => Assert.Equal(0, sample.Time.Second % 10));
+        Assert.All(watch.Samples.Read(withDay: false).Samples, sample => Assert.Equal(0, sample.Time.Second % 10));
         var finding = Assert.Single((await watch.LookAsync(CancellationToken.None)).Findings);
         Assert.True(finding.Since < proxy.Time.GetUtcNow());
     }

@@ -66,9 +66,9 @@ public sealed class ProblemFinderTests : IAsyncDisposable
         {
             "store_defers_mail" => traffic.Of("store-1").Mail,
             "store_fails_logins" => traffic.Of("store-1").Logins,
-            "directory_down" => traffic.Directory,
+            "directory_down" => traffic.Directory.Failures,
             "relay_fails" => traffic.Relay.Mail,
-            "milter_fails" => traffic.Milters,
+            "milter_fails" => traffic.Of(_proxy.Milter).Failures,
             _ => traffic.Other.Logins,
         };
         for (var count = 0; count < 3; count++)

@@ -1,5 +1,6 @@
 using System.Net;
 using MailProxy.Operations.SingleProxy;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 
 namespace MailProxy.Operations.Tests;
@@ -52,7 +53,7 @@ public sealed class ProxyRequestsTests : IAsyncLifetime
         Assert.Equal("?user=0&client=1", QueryText.Write(new UnblockQuery("0", "1")));
         Assert.Equal("?user=0", QueryText.Write(new UserQuery("0")));
         Assert.Equal("?user=0&note=1", QueryText.Write(new LockQuery("0", "1")));
-        Assert.Equal("?limit=0", QueryText.Write(new SendersQuery("0")));
+        Assert.Equal("?limit=0", QueryText.Write(new LimitQuery("0")));
         Assert.Equal(
             "?limit=0&to=1&from=2&message-id=3&since=4&until=5&operator=6",
             QueryText.Write(new HistoryQuery("0", "1", "2", "3", "4", "5", "6")));
@@ -60,7 +61,7 @@ public sealed class ProxyRequestsTests : IAsyncLifetime
 
     [Theory]
     [InlineData("GET", "/v1/certificates", 200, """{"node":"proxy-1","certificates":[]}""")]
-    [InlineData("POST", "/v1/mail", 200, """{"found":null}""")]
+    [InlineData("POST", "/v1/mail", 200, """{"found":null,""")]
     [InlineData("GET", "/v1/traffic", 200, """{"samples":[],"stores":{}}""")]
     [InlineData("GET", "/v1/problems", 200, """{"node":"proxy-1","isLooking":false,"stores":1,"findings":[],""")]
     [InlineData("GET", "/v1/logins", 200, """{"node":"proxy-1","minutes":[{"minute":"1970-01-01T00:00:00+00:00",""")]
@@ -111,12 +112,16 @@ public sealed class ProxyRequestsTests : IAsyncLifetime
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => tracing);
     }
 
-    private void Map(IEndpointRouteBuilder routes)
+    private void Map(WebApplication routes)
     {
+        var audit = new Audit.AuditTrail("proxy-1", _proxy.Time);
+        new AuditEndpoints(audit, NullLogger.Instance).Map(routes);
+        new LockEndpoints(_proxy.Node, NullLogger.Instance).Map(routes);
+        new DirectoryEndpoints(_proxy.Node, NullLogger.Instance).Map(routes);
         new AdminEndpoints(new FixedAdminNode(), NullLogger.Instance).Map(routes);
-        new WatchEndpoints(_watch, new("proxy-1", _proxy.Time), NullLogger.Instance).Map(routes);
+        new WatchEndpoints(_watch, audit, NullLogger.Instance).Map(routes);
         _served.AddRange(
-            from endpoint in routes.DataSources.SelectMany(source => source.Endpoints).Cast<RouteEndpoint>()
+            from endpoint in ((IEndpointRouteBuilder)routes).DataSources.SelectMany(source => source.Endpoints).Cast<RouteEndpoint>()
             from method in endpoint.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods
             select $"{method} {endpoint.RoutePattern.RawText}");
     }

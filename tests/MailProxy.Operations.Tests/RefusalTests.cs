@@ -64,7 +64,7 @@ public sealed class RefusalTests
     [Theory]
     [InlineData(AuthenticationOutcome.NotAuthorized, FailureCause.NotAllowed)]
     [InlineData(AuthenticationOutcome.WrongPassword, FailureCause.Other)]
-    [InlineData(AuthenticationOutcome.NoSuchUser, FailureCause.Other)]
+    [InlineData(AuthenticationOutcome.NoSuchUser, FailureCause.UnknownUser)]
     public void The_proxy_keeps_a_cause_that_the_client_is_not_told(AuthenticationOutcome outcome, FailureCause cause)
     {
         var report = DirectoryVerdict.FailureOf(new(outcome))!;

@@ -3,6 +3,7 @@ using MailProxy.Http.Health;
 using MailProxy.Proxy;
 using MailProxy.Proxy.Login.Connect;
 using MailProxy.Proxy.Login.StoreLogin;
+using MailProxy.Proxy.Milter;
 using MailProxy.Routing.Health;
 using MailProxy.Transport.Memory;
 using Microsoft.Extensions.Time.Testing;
@@ -20,7 +21,10 @@ internal sealed class WatchedProxy : IStoreProbe, IAsyncDisposable
     public WatchedProxy(IRoutingSource routing)
     {
         var settings = new ProxySettings(
-            "mail.example.org", null, default, new(), new() { Login = StoreLoginMethod.Password }, new StoreTlsIdentity(null, null), null, new());
+            "mail.example.org", null, default, new(), new() { Login = StoreLoginMethod.Password }, new StoreTlsIdentity(null, null), null, new())
+        {
+            Milter = new() { Servers = [Milter] },
+        };
         var proxy = new ProxyNode(
             settings, new MemoryTransport(Time), Users, routing.Router, NullLogger<ProxyNode>.Instance, Time, new Random(1));
         proxy.Health.ProbeWith(this);
@@ -36,6 +40,8 @@ internal sealed class WatchedProxy : IStoreProbe, IAsyncDisposable
     }
 
     public FakeTimeProvider Time { get; } = new();
+
+    public MilterServerOptions Milter { get; } = new() { Name = "spam", Address = "inet:11332@127.0.0.1" };
 
     public ScriptedDirectory Users { get; } = new();
 

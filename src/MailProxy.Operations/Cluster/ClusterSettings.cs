@@ -3,7 +3,7 @@ using MailProxy.Proxy.Login.Connect;
 namespace MailProxy.Operations.Cluster;
 
 /// <summary>The part of a proxy's configuration that operations need.</summary>
-internal sealed class ClusterSettings
+internal sealed record ClusterSettings
 {
     /// <summary>With the operator's token, if the configuration names one.</summary>
     public required ConsulOptions Consul { get; init; }
@@ -23,6 +23,8 @@ internal sealed class ClusterSettings
 
     public required StoreLegOptions Stores { get; init; }
 
+    public WatchOptions Watch { get; init; } = new();
+
     /// <summary>The proxy to which the configuration belongs.</summary>
     public required ProxyListing Own { get; init; }
 
@@ -34,6 +36,9 @@ internal sealed class ClusterSettings
 
     /// <summary>Returns false if this machine has no folder with set-aside mail.</summary>
     public Func<bool> HasSetAsideFolder { get; init; } = () => true;
+
+    /// <summary>Reads what a login with a user's password needs.</summary>
+    public required Func<Proxy.ProxySettings> LoadProxySettings { get; init; }
 
     /// <summary>Reads the certificates for the stores.</summary>
     public required Func<StoreReach> LoadStoreReach { get; init; }

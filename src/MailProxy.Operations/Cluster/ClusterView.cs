@@ -25,6 +25,8 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
 
     public OldCopies.KnownSetAside SetAside => running?.SetAside ?? new();
 
+    public Status.DirectoryComparison Directories => running?.Directories ?? new();
+
     /// <summary>False while the proxy's directory is not ready, as in the first seconds after a start.</summary>
     public bool IsReady => running?.Directory.Unreadiness is null;
 
@@ -56,6 +58,7 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
         ? new MoveContext(Settings.Consul, DirectoryAsync, Settings.LoadStoreReach(), new MoveCaller(who, notes, unattended), Time)
         {
             PinTools = new(new Pins.AdminPinWitnesses(this), Settings.Homes.CreateWriter(Settings.Directory, Time), Settings.Homes.Settle),
+            AsksStores = Settings.Directory.AsksStores(),
             ProxyRoutes = running?.Routing as RoutingService,
         }
         : throw new MoveException($"{file.Path}: Routing:Mode is static, so users cannot be moved. Moves need routes from Consul.");
@@ -91,4 +94,6 @@ internal sealed record RunningParts(IDirectoryProvider Directory, IRoutingSource
     public Stores.KnownRooms? Rooms { get; init; }
 
     public OldCopies.KnownSetAside SetAside { get; } = new();
+
+    public Status.DirectoryComparison Directories { get; } = new();
 }

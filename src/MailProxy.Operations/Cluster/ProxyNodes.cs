@@ -35,7 +35,7 @@ internal sealed class ProxyNodes : IDisposable
     public bool CanAsk => Consul is not null || Own.Admin is not null;
 
     /// <summary>
-    /// Lists all running proxies from Consul. If Consul does not answer, asks the proxy to which this configuration belongs. That proxy remembers the last list
+    /// Lists all proxies that may serve. If Consul does not answer, asks the proxy to which this configuration belongs. That proxy remembers the last list
     /// that it got from Consul. If the configuration does not use Consul, returns only this proxy.
     /// </summary>
     public async Task<IReadOnlyList<ProxyListing>> ListAsync(CancellationToken cancellationToken)
@@ -47,7 +47,7 @@ internal sealed class ProxyNodes : IDisposable
 
         try
         {
-            return await Consul.ProxiesAsync(cancellationToken);
+            return await WithOwnAsync(await Consul.Proxies.ListAsync(cancellationToken), cancellationToken);
         }
         catch (ConsulException exception)
         {
@@ -107,18 +107,24 @@ internal sealed class ProxyNodes : IDisposable
     /// <returns>The answers in the order of the proxies' names. The list is empty if no proxy runs, or if none has the given name.</returns>
     public async Task<IReadOnlyList<NodeAnswer<T>>> AskAsync<T>(
         string? only, Func<AdminClient, Uri, CancellationToken, Task<AdminAnswer<T>>> ask, CancellationToken cancellationToken)
+        where T : class =>
+        await AskEachAsync((await ListAsync(cancellationToken)).Where(proxy => only is null || proxy.Node == only), ask, cancellationToken);
+
+    /// <summary>Sends a request to these proxies at the same time.</summary>
+    public async Task<IReadOnlyList<NodeAnswer<T>>> AskEachAsync<T>(
+        IEnumerable<ProxyListing> proxies, Func<AdminClient, Uri, CancellationToken, Task<AdminAnswer<T>>> ask, CancellationToken cancellationToken)
         where T : class
     {
-        var proxies = await ListAsync(cancellationToken);
-        return await Task.WhenAll(proxies.Where(proxy => only is null || proxy.Node == only).Select(async proxy =>
+        return await Task.WhenAll(proxies.Select(async proxy =>
         {
             if (proxy.Admin is null)
             {
-                return new NodeAnswer<T>(proxy, null, "it has no admin API; set Admin:Port in its configuration");
+                return new NodeAnswer<T>(proxy, null, NoAdmin(proxy));
             }
 
             var answer = await ask(_client, proxy.Admin, cancellationToken);
-            return new NodeAnswer<T>(proxy, answer.Value, answer.Value is null ? answer.Problem ?? "the answer is empty" : null);
+            var problem = $"{answer.Problem ?? "the answer is empty"}{(proxy.HasLostConsul ? $"; {LostConsul(proxy)}" : "")}";
+            return new NodeAnswer<T>(proxy, answer.Value, answer.Value is null ? problem : null);
         }));
     }
 
@@ -165,9 +171,29 @@ internal sealed class ProxyNodes : IDisposable
         Func<AdminClient, string, Uri, CancellationToken, Task<string?>> follow, CancellationToken cancellationToken) =>
         await Task.WhenAll((await ListAsync(cancellationToken)).Select(async proxy => new NodeAnswer<string>(
             proxy, null,
-            proxy.Admin is null ? "it has no admin API; set Admin:Port in its configuration" : await follow(_client, proxy.Node, proxy.Admin, cancellationToken))));
+            proxy.Admin is null ? NoAdmin(proxy) : await follow(_client, proxy.Node, proxy.Admin, cancellationToken))));
 
     private ProxyListing Own => _config.Own;
+
+    private static string LostConsul(ProxyListing proxy) =>
+        $"it has lost Consul too. If it is switched off for good: mailproxy proxies forget {MoveApi.ShellWord.Of(proxy.Node)}";
+
+    private static string NoAdmin(ProxyListing proxy) => proxy.HasLostConsul
+        ? $"no admin API of it is known, and {LostConsul(proxy)}"
+        : "it has no admin API; set Admin:Port in its configuration";
+
+    // A proxy that has not reached Consul since its start serves with saved routes, and is in no list.
+    private async Task<IReadOnlyList<ProxyListing>> WithOwnAsync(IReadOnlyList<ProxyListing> listed, CancellationToken cancellationToken)
+    {
+        var isMissing = listed.Count > 0 && Own.Admin is not null && !listed.Any(proxy => proxy.Node == Own.Node && proxy.Admin is not null);
+        if (!isMissing || (await ProxyRequests.Cluster.AskAsync(_client, Own.Admin!, cancellationToken)).Value?.Node != Own.Node)
+        {
+            return listed;
+        }
+
+        var others = listed.Where(proxy => proxy.Node != Own.Node);
+        return [.. others.Append(Own with { HasLostConsul = true }).OrderBy(proxy => proxy.Node, StringComparer.Ordinal)];
+    }
 
     private async Task<IReadOnlyList<StoreListing>> KnownStoresAsync(ConsulException problem, CancellationToken cancellationToken) =>
     [

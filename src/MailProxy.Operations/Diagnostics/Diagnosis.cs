@@ -21,9 +21,8 @@ internal sealed record Diagnosis(WhyCause Cause, string Explanation, string? Adv
     /// <param name="config">Options to add to the commands that the sentence names: <c> --config FILE</c>, or nothing.</param>
     public static Diagnosis Of(string typed, IReadOnlyList<AdminUser> nodes, MoveListing? move, DateTimeOffset now, string config) =>
         OfName(typed, nodes[0].Name)
-            ?? First(nodes, node => node.Locked is null ? null
-            : new(WhyCause.Locked, $"{node.Name} was locked {node.Locked}.", $"To end the lock: mailproxy user unlock {ShellWord.Of(node.Name)}{config}"))
-        ?? First(nodes, OfAccount) ?? First(nodes, node => OfRoute(node, move, config)) ?? First(nodes, OfStore)
+            ?? First(nodes, node => OfLock(node, config)) ?? OfDisagreement(nodes)
+            ?? First(nodes, OfAccount) ?? First(nodes, node => OfRoute(node, move, config)) ?? First(nodes, OfStore)
             ?? RefusalDiagnosis.Of(nodes, now, config)
             ?? new Diagnosis(
                 WhyCause.None,
@@ -60,6 +59,34 @@ internal sealed record Diagnosis(WhyCause Cause, string Explanation, string? Adv
 
     private static Diagnosis? OfName(string typed, string name) => LoginName.BlankOf(typed) is not { } blank ? null
         : new Diagnosis(WhyCause.Name, $"'{typed}' has {blank}, so logins with it are refused. The rest is about {name}.");
+
+    private static Diagnosis? OfLock(AdminUser node, string config)
+    {
+        if (node.Locked is null)
+        {
+            return null;
+        }
+
+        var unlock = node.LockName is ['@', .. var domain] ? $"domain unlock {ShellWord.Of(domain)}" : $"user unlock {ShellWord.Of(node.Name)}";
+        return new(WhyCause.Locked, $"{node.Name} was locked {node.Locked.TrimEnd('.')}.", $"To end the lock: mailproxy {unlock}{config}");
+    }
+
+    private static Diagnosis? OfDisagreement(IReadOnlyList<AdminUser> nodes)
+    {
+        var active = nodes.Where(node => node.Account.State == "active").Select(node => node.Node).ToList();
+        var others = nodes.Where(node => node.Account.State != "unavailable" && OfAccount(node) is not null).ToList();
+        if (active.Count == 0 || others is not [var first, ..])
+        {
+            return null;
+        }
+
+        var said = OfAccount(first)!;
+        return said with
+        {
+            Explanation = $"The proxies' directories disagree: {first.Name} is active at {string.Join(", ", active)}, "
+                + $"but not at {string.Join(", ", others.Select(node => node.Node))}. {first.Node} says: {said.Explanation}",
+        };
+    }
 
     private static Diagnosis? OfAccount(AdminUser node)
     {

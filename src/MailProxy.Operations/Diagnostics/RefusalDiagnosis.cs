@@ -9,6 +9,9 @@ internal static class RefusalDiagnosis
     // Mail programs with an old password try again every few minutes. So a refusal more than an hour ago is not what the user complains about.
     private static readonly TimeSpan Recent = TimeSpan.FromHours(1);
 
+    // A mail program that has not tried for so long has been corrected, or is switched off.
+    private static readonly TimeSpan Retry = TimeSpan.FromMinutes(15);
+
     /// <summary>Returns null if no login was refused.</summary>
     public static Diagnosis? Of(IReadOnlyList<AdminUser> nodes, DateTimeOffset now, string config)
     {
@@ -56,8 +59,14 @@ internal static class RefusalDiagnosis
 
     private static Diagnosis? OfLast(IReadOnlyList<AdminUser> nodes, List<AdminRefused> refused, DateTimeOffset now)
     {
-        var (user, lastLogin) = (nodes[0].Name, refused.Max(login => login.LoggedIn));
-        if (refused.Where(login => login.LoggedIn is null && !(lastLogin - login.Last > Recent)).MaxBy(login => login.Last) is not { } last)
+        var user = nodes[0].Name;
+        var lastLogin = refused.Select(login => login.LoggedIn).Concat(nodes.SelectMany(node => node.Last).Select(login => (DateTimeOffset?)login.Since)).Max();
+        if (refused.Count == 0)
+        {
+            return null;
+        }
+
+        if (refused.Where(login => login.LoggedIn is null && !IsOver(login, lastLogin, now)).MaxBy(login => login.Last) is not { } last)
         {
             return lastLogin is not { } at ? null : new(
                 WhyCause.None, $"Nothing keeps {user} from logging in: the last login was {Diagnosis.Ago(at, now)}, after the last refused one.");
@@ -78,6 +87,15 @@ internal static class RefusalDiagnosis
         var (cause, reason) = RefusalReason.Of(last);
         var isIn = nodes.Any(node => node.Sessions > 0) ? $" {user} has open sessions, perhaps of another program." : "";
         return new(cause, $"{reason}: the last {(last.Name.Length > 0 ? "refused login" : "attempt")} was {when}.{isIn}");
+    }
+
+    // A later login, from anywhere, shows that the directory and the store work. But one mail program may still have a fault.
+    private static bool IsOver(AdminRefused login, DateTimeOffset? lastLogin, DateTimeOffset now)
+    {
+        var code = ProxyCodes.Of(login);
+        var isOfProgram = RefusalReason.Of(login).Cause is WhyCause.WrongPassword or WhyCause.ClientTls
+            || code == AdminCodes.NotAllowed || LoginName.BlankOf(login.Name) is not null;
+        return lastLogin > login.Last && (!isOfProgram || now - login.Last > Retry);
     }
 
     // Returns the last time at which the user logged in after this refusal. Returns null if the user has not logged in since then.

@@ -7,6 +7,8 @@ internal static class RefusalReason
     public static (WhyCause Cause, string Text) Of(AdminRefused login) => login.Reason switch
     {
         "bad_credentials" when ProxyCodes.Of(login) == AdminCodes.NotAllowed => (WhyCause.Refused, $"The login is {login.Detail}"),
+        "bad_credentials" when ProxyCodes.Of(login) == AdminCodes.UnknownUser => (WhyCause.Refused, "The directory did not know the name that was sent"),
+        "bad_credentials" when ProxyCodes.Of(login) == AdminCodes.Disabled => (WhyCause.Refused, $"The account was disabled, and is not any more ({login.Detail})"),
         "bad_credentials" => (WhyCause.WrongPassword, "Wrong password"),
         "credentials_expired" => (WhyCause.Expired, $"The password has expired ({login.Detail})"),
         "throttled" => (WhyCause.WrongPassword, "Too many wrong passwords, but logins are no longer limited"),

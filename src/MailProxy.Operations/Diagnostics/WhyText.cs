@@ -10,8 +10,8 @@ internal static class WhyText
     public static string Of(IReadOnlyList<AdminUser> nodes)
     {
         var text = new StringBuilder();
-        Add("account", nodes.Select(AccountOf).Distinct());
-        Add("route", nodes.Select(RouteOf).Distinct());
+        Add("account", ByNode(nodes, AccountOf));
+        Add("route", ByNode(nodes, RouteOf));
         Add("store", nodes.SelectMany(node => node.Store.Select(address => $"{address.Address} from {node.Node}: {StateOf(address)}")));
         Add("blocked",
             nodes.SelectMany(
@@ -49,6 +49,13 @@ internal static class WhyText
                 text.Append((index == 0 ? subject : "").PadRight(11)).Append(ControlCharacters.Escape(line)).Append('\n');
             }
         }
+    }
+
+    // If the proxies differ, each line says whose it is.
+    private static IEnumerable<string> ByNode(IReadOnlyList<AdminUser> nodes, Func<AdminUser, string> lineOf)
+    {
+        var lines = nodes.GroupBy(lineOf, node => node.Node).ToList();
+        return lines.Select(line => lines.Count == 1 ? line.Key : $"at {string.Join(", ", line)}: {line.Key}");
     }
 
     private static string AccountOf(AdminUser node) =>

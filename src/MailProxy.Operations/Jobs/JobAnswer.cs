@@ -19,13 +19,19 @@ public sealed record JobAnswer(string Id, string Command, string State, string O
     /// <summary>The files in which the job has set mail aside, or null if there are none.</summary>
     public IReadOnlyList<SetAsideFile>? SetAsideFiles { get; init; }
 
+    /// <summary>The request that does the rest of a job that has moved many users and has not succeeded. Otherwise null.</summary>
+    internal Request? Rest { get; init; }
+
     internal static JobAnswer Of(JobListing listing)
     {
         var job = listing.Job;
-        var line = OperationTable.All.FirstOrDefault(known => known.Command == job.Command) is { } operation && operation.Bind(job.Parameters) is { } request
-            ? operation.WordsOf(request) : job.Command;
+        var operation = OperationTable.All.FirstOrDefault(known => known.Command == job.Command);
+        var request = operation?.Bind(job.Parameters);
+        var line = request is null ? job.Command : operation!.WordsOf(request);
+        var hasRest = job.State is JobStates.Failed or JobStates.Stopped && operation?.Interruption == Interruption.FinishesMoves;
         return new(job.Id, line, listing.IsInterrupted ? Interrupted : job.State, job.Operator, job.Node, job.Started, job.Last)
         {
+            Rest = hasRest ? request : null,
             Progress = job.Progress,
             SetAsideFiles = job.SetAsideFiles,
         };

@@ -40,8 +40,12 @@ internal static class JobOperations
             if (!JobAnswer.Of(listing).IsOpen)
             {
                 await using var context = call.Cluster.OpenMoves(call.Operator);
-                return (await JobRemains.ReadAsync(context, listing.Job, call.Stop)).Moves.Count == 0
-                    ? JobAnswer.Of(listing) : throw new OperationException(JobAnswer.Of(listing).ToText());
+                if ((await JobRemains.ReadAsync(context, listing.Job, call.Stop)).Moves.Count > 0)
+                {
+                    throw new OperationException(JobAnswer.Of(listing).ToText());
+                }
+
+                return JobAnswer.Of(listing.Job.State == JobStates.Failed && !isAsked ? await DismissAsync(call, ledger, listing) : listing);
             }
 
             if (!isAsked)
@@ -58,6 +62,19 @@ internal static class JobOperations
 
             await Task.Delay(LookEvery, call.Cluster.Time, call.Stop);
         }
+    }
+
+    // A failed job is a problem in the status, until an operator has seen it.
+    private static async Task<JobListing> DismissAsync(OperationCall call, JobLedger ledger, JobListing listing)
+    {
+        var job = listing.Job with { State = JobStates.Stopped, Last = $"It had failed, and was given up by {call.Operator}. {listing.Job.Last}" };
+        await using var handle = await ledger.TakeAsync(listing, call.Stop);
+        if (handle is null || !await handle.WriteAsync(job, call.Stop))
+        {
+            throw new OperationException($"The record of job {job.Id} has just changed. Repeat the command.");
+        }
+
+        return listing with { Job = job };
     }
 
     private static async Task CloseAsync(OperationCall call, JobHandle handle)

@@ -1,4 +1,3 @@
-using MailProxy.Operations.Diagnostics;
 using MailProxy.Proxy.History;
 
 namespace MailProxy.Operations.Mail;
@@ -8,20 +7,65 @@ namespace MailProxy.Operations.Mail;
 public sealed record MailAnswer(IReadOnlyList<MailLine> Mail, bool HasMore, IReadOnlyList<HistoryReach> Nodes, IReadOnlyList<UnansweredProxy> Unanswered)
     : Answer
 {
+    /// <summary>The beginning of the time that was searched; null for all that the proxies know.</summary>
+    public DateTimeOffset? Since { get; init; }
+
+    /// <summary>The end of the time that was searched; null for now.</summary>
+    public DateTimeOffset? Until { get; init; }
+
+    /// <summary>The refusals of that time that no search finds. They came in floods, and were for no known user.</summary>
+    public long LeftOut { get; init; }
+
+    internal TimeZoneInfo Zone { get; init; } = TimeZoneInfo.Utc;
+
     internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
+
+    /// <summary>Says what was searched, and what the search cannot show.</summary>
+    internal IEnumerable<string> Remarks()
+    {
+        string Time(DateTimeOffset? time, string open) => time is { } known ? OperatorZone.Format(known, Zone) : open;
+        yield return $"Searched from {Time(Since, "the beginning")} until {Time(Until, "now")}.";
+        if (LeftOut > 0)
+        {
+            yield return $"{(HasMore ? "At least " : "")}{LeftOut} refusals of that time are not in the history: they came in floods, for no known user.";
+        }
+
+        foreach (var node in Nodes)
+        {
+            yield return node.ToText(Zone);
+        }
+    }
 
     internal override string ToText()
     {
-        var table = new TextTable("TIME", "FATE", "FROM", "TO", "STORE", "MESSAGE-ID", "NODE", "USER", "ANSWER");
-        foreach (var (node, mail) in Mail)
+        List<string> lines = Mail.Count == 0 ? ["No mail was found. Proxies that do not run were not searched."] : [.. Rows()];
+        if (HasMore)
         {
-            table.Add(
-                Diagnosis.Time(mail.Time), MailFates.NameOf(mail.Fate), mail.Sender, MailLine.RecipientOf(mail), mail.Store, mail.MessageId, node, mail.User,
-                MailLine.AnswerOf(mail));
+            lines.Add("There may be more: give --until or a higher --limit.");
         }
 
-        var found = Mail.Count == 0 ? "No mail was found. Proxies that do not run were not searched." : table.ToString();
-        return string.Join('\n', [found, .. HasMore ? ["There may be more: give --until or a higher --limit."] : Array.Empty<string>(), .. Nodes.Select(node => node.ToText())]);
+        return string.Join('\n', lines.Concat(Remarks()));
+    }
+
+    // An answer is too long for a column, so it has a line of its own.
+    private IEnumerable<string> Rows()
+    {
+        var table = new TextTable("TIME", "FATE", "FROM", "TO", "STORE", "NODE");
+        foreach (var (node, mail) in Mail)
+        {
+            table.Add(OperatorZone.Format(mail.Time, Zone), MailFates.NameOf(mail.Fate), mail.Sender, MailLine.RecipientOf(mail), mail.Store, node);
+        }
+
+        var rows = table.ToString().Split('\n');
+        yield return rows[0];
+        foreach (var (row, (_, mail)) in rows.Skip(1).Zip(Mail))
+        {
+            yield return row;
+            foreach (var more in new[] { MailLine.AnswerOf(mail), MailLine.OriginOf(mail) }.Where(text => text.Length > 0))
+            {
+                yield return $"    {ControlCharacters.Escape(more)}";
+            }
+        }
     }
 }
 
@@ -31,11 +75,22 @@ public sealed record MailLine(string Node, MailRecord Record)
         mail.Mailbox.Length == 0 || mail.Mailbox == mail.Recipient ? mail.Recipient : $"{mail.Recipient} ({mail.Mailbox})";
 
     internal static string AnswerOf(MailRecord mail) => string.Join("; ", new[] { mail.Answer, mail.Detail }.Where(text => text.Length > 0));
+
+    internal static string OriginOf(MailRecord mail) =>
+        $"by {mail.Protocol} from {mail.Client}" + (mail.User.Length > 0 ? $", user {mail.User}" : "")
+        + (mail.MessageId.Length > 0 ? $", Message-ID <{mail.MessageId}>" : "");
 }
 
 /// <param name="KnownSince">The time of the oldest record that was searched. Null if the proxy has none.</param>
 public sealed record HistoryReach(string Node, bool HasHistory, DateTimeOffset? KnownSince)
 {
-    internal string ToText() => !HasHistory ? $"{Node} keeps no history: it has no History:Folder."
-        : KnownSince is { } since ? $"{Node} knows the mail since {Diagnosis.Time(since)}." : $"{Node} knows no mail yet.";
+    /// <summary>By how much the proxy's clock is ahead; negative if it is behind. Null unless it is off.</summary>
+    public double? ClockSeconds { get; init; }
+
+    internal string ToText(TimeZoneInfo zone)
+    {
+        var reach = !HasHistory ? $"{Node} keeps no history: it has no History:Folder."
+            : KnownSince is { } since ? $"{Node} knows the mail since {OperatorZone.Format(since, zone)}." : $"{Node} knows no mail yet.";
+        return ClockSeconds is { } off ? $"{reach} Its clock is {Status.ClockOffsets.Describe(off)}, and so are its times." : reach;
+    }
 }

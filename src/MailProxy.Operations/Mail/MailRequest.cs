@@ -1,3 +1,5 @@
+using MailProxy.Proxy.History;
+
 namespace MailProxy.Operations.Mail;
 
 public sealed record MailRequest : Request<MailAnswer>
@@ -13,29 +15,56 @@ public sealed record MailRequest : Request<MailAnswer>
     [Option("The Message-ID, or the id that a proxy gave in its answer.")]
     public string? MessageId { get; init; }
 
+    [Option("Only these fates: delivered, queued, relayed, deferred, refused, unknown, discarded, abandoned.")]
+    public IReadOnlyList<string> Fate { get; init; } = [];
+
+    [Option("Only mail for this store or relay.")]
+    public string? Store { get; init; }
+
+    [Option("Only mail from this address or network, such as 192.0.2.0/24.", Placeholder = "ADDRESS")]
+    public string? Client { get; init; }
+
     [Option("An age such as 30m, 2h or 7d, or a time such as 03:00 or 2027-03-01T03:00Z.", Placeholder = "TIME")]
     public string? Since { get; init; }
 
     [Option("An age or a time, as for --since.", Placeholder = "TIME")]
     public string? Until { get; init; }
 
+    [Option("The time zone of the times, such as Europe/Berlin or +01:00. Default: yours.")]
+    public string? Zone { get; init; }
+
     [Option("The newest recipients at most.", Min = 1, Max = Most)]
     public int Limit { get; init; } = 100;
 
-    /// <summary>Returns null for a text that is neither. A time without a zone is local, and one without a date is the latest such time.</summary>
-    internal static DateTimeOffset? TimeOf(string? text, DateTimeOffset now)
+    /// <summary>Returns null if a text is no fate.</summary>
+    internal static List<MailFate>? FatesOf(IEnumerable<string> names)
     {
-        if (AgeOf(text) is { } age)
-        {
-            return now - age;
-        }
-
-        return !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out var time) ? null
-            : time > now && text!.IndexOf(':', StringComparison.Ordinal) is 1 or 2 ? time.AddDays(-1) : time;
+        var known = Enum.GetValues<MailFate>().ToDictionary(MailFates.NameOf, StringComparer.OrdinalIgnoreCase);
+        return names.All(known.ContainsKey) ? [.. names.Select(name => known[name])] : null;
     }
 
-    internal override string? Problem() =>
-        Array.Find([Since, Until], text => text is not null && TimeOf(text, DateTimeOffset.UtcNow) is null) is { } wrong
-            ? $"'{wrong}' is neither an age such as 2h, nor a time such as 03:00 or 2027-03-01T03:00Z."
-        : Array.Exists([To, From, MessageId], text => text?.Length > 320) ? "An address or id has at most 320 characters." : null;
+    internal override string? Problem()
+    {
+        if (Array.Find([Since, Until], text => text is not null && !TimeRange.IsTime(text)) is { } wrong)
+        {
+            return $"'{wrong}' is neither an age such as 2h, nor a time such as 03:00 or 2027-03-01T03:00Z.";
+        }
+
+        if (FatesOf(Fate) is null)
+        {
+            return $"--fate takes {string.Join(", ", Enum.GetValues<MailFate>().Select(MailFates.NameOf))}. A bounce is refused.";
+        }
+
+        if (Client is not null && AdminTraceFilter.NetworkOf(Client) is null)
+        {
+            return $"--client: '{Client}' is neither an IP address nor a network such as 192.0.2.0/24.";
+        }
+
+        if (Zone is not null && OperatorZone.Find(Zone) is null)
+        {
+            return $"--zone: '{Zone}' is neither a zone that this machine knows, such as Europe/Berlin, nor an offset such as +01:00.";
+        }
+
+        return Array.Exists([To, From, MessageId, Store], text => text?.Length > 320) ? "An address or id has at most 320 characters." : null;
+    }
 }

@@ -24,9 +24,7 @@ public sealed record PinLine(string User, string Store, string Kind, string? Mov
 /// <summary>The pins that only name a store. The text is CSV (RFC 4180).</summary>
 public sealed record ExportedPins(IReadOnlyList<PinnedHome> Homes) : Answer
 {
-    internal override string ToText() => string.Join('\n', Homes.Select(one => $"{Field(one.User)},{one.Home}").Prepend("user,home"));
-
-    private static string Field(string text) => text.AsSpan().ContainsAny(',', '"') ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text;
+    internal override string ToText() => string.Join('\n', Homes.Select(one => CsvText.Line([one.User, one.Home])).Prepend("user,home"));
 }
 
 public sealed record PinnedHome(string User, string Home);

@@ -25,7 +25,7 @@ public sealed record ProxiesAnswer(IReadOnlyList<ProxyAnswer> Value) : Answer<IR
                 proxy.Applied.ToString(CultureInfo.InvariantCulture),
                 node?.Sessions.ToString(CultureInfo.InvariantCulture),
                 node?.Spliced.ToString(CultureInfo.InvariantCulture),
-                node?.State ?? "no answer",
+                (node?.State ?? "no answer") + (proxy.HasLostConsul ? ", has lost Consul" : ""),
                 node is null ? null : Readiness(node));
         }
 

@@ -76,7 +76,8 @@ public sealed record KickAnswer(int Kicked, IReadOnlyList<KickedAt> Nodes) : Ans
         [.. Nodes.Where(node => node.Problem is not null).Select(node => new UnansweredProxy(node.Node, node.Problem!))];
 
     internal override string ToText() =>
-        Kicked == 0 ? $"{User ?? Id} has no session." : $"{Kicked} {(Kicked == 1 ? "session" : "sessions")} of {User ?? Id} told to end.";
+        Kicked == 0 ? $"{User ?? Id} has no session{(Silent.Count > 0 ? " at the proxies that have answered" : "")}."
+            : $"{Kicked} {(Kicked == 1 ? "session" : "sessions")} of {User ?? Id} told to end.";
 }
 
 public sealed record KickedAt(string Node, int? Kicked, string? Problem);

@@ -1,6 +1,8 @@
 using System.Text.Json.Serialization;
+using MailProxy.Operations.Audit;
 using MailProxy.Operations.Mail;
 using MailProxy.Operations.Pins;
+using MailProxy.Operations.Users;
 using MailProxy.Routing.Consul.Feeds;
 using static System.Net.Http.HttpMethod;
 
@@ -35,16 +37,26 @@ internal static class ProxyRequests
 
     public static readonly ProxyRequest<WhyQuery, AdminUser> User = new(Get, "/v1/user", Sparse);
     public static readonly ProxyRequest<FindQuery, List<string>> Users = new(Get, "/v1/users");
+    public static readonly ProxyRequest<NamesQuery, List<UserLine>> UserStates = new(Post, "/v1/users/states") { BodyForm = NamesQuery.Form };
     public static readonly ProxyRequest<UnblockQuery, AdminUnblocked> Unblock = new(Post, "/v1/unblock", Sparse);
     public static readonly ProxyRequest<UserQuery, AdminFlushed> Flush = new(Post, "/v1/flush", Sparse);
-    public static readonly ProxyRequest<LockQuery, NodeChange> Lock = new(Post, "/v1/lock");
-    public static readonly ProxyRequest<UserQuery, NodeChange> Unlock = new(Post, "/v1/unlock");
+    public static readonly ProxyRequest<LockQuery, NodeLock> Lock = new(Post, "/v1/lock");
+    public static readonly ProxyRequest<UserQuery, NodeLock> Unlock = new(Post, "/v1/unlock");
+    public static readonly ProxyRequest<Dictionary<string, string>> Locks = new(Get, "/v1/locks");
 
     public static readonly ProxyRequest<NodeFindings> Problems = new(Get, "/v1/problems");
-    public static readonly ProxyRequest<NodeTraffic> Traffic = new(Get, "/v1/traffic");
-    public static readonly ProxyRequest<SendersQuery, List<SenderLine>> Senders = new(Get, "/v1/senders");
-    public static readonly ProxyRequest<List<AuditLine>> Audit = new(Get, "/v1/audit");
+    public static readonly ProxyRequest<TrafficQuery, NodeTraffic> Traffic = new(Get, "/v1/traffic");
+    public static readonly ProxyRequest<LimitQuery, List<SenderLine>> Senders = new(Get, "/v1/senders");
+    public static readonly ProxyRequest<LimitQuery, List<AuditLine>> Audit = new(Get, "/v1/audit");
+    public static readonly ProxyRequest<AuditEntry, NodeChange> AddAudit = new(Post, "/v1/audit")
+    {
+        BodyForm = """{"operator":"NAME","command":"TEXT","result":"TEXT"}""",
+    };
+
     public static readonly ProxyRequest<HistoryQuery, NodeMail> Mail = new(Post, "/v1/mail");
+
+    public static readonly ProxyRequest<NamesQuery, NodeDirectory> Directory = new(Post, "/v1/directory") { BodyForm = NamesQuery.Form };
+    public static readonly ProxyRequest<AcceptedUsers> AcceptUserLoss = new(Post, "/v1/directory/accept-loss");
 
     public static readonly ProxyRequest<List<LostKey>> LostRoutes = new(Get, "/v1/routes/lost");
     public static readonly ProxyRequest<NodeChange> AcceptLoss = new(Post, "/v1/routes/accept-loss");
@@ -75,7 +87,20 @@ internal sealed record UserQuery(string? User);
 
 internal sealed record LockQuery(string? User, string? Note);
 
-internal sealed record SendersQuery(string? Limit);
+internal sealed record LimitQuery(string? Limit);
+
+/// <param name="Day">Any text asks for the last day instead of the last hour.</param>
+internal sealed record TrafficQuery(string? Day);
+
+/// <param name="AreDisputed">True if the proxies' directories differ about these names.</param>
+internal sealed record NamesQuery(IReadOnlyList<string> Names, bool AreDisputed = false)
+{
+    public const int Most = 50;
+    public const string Form = """{"names":["NAME"]}""";
+}
+
+internal sealed record AuditEntry(string? Operator, string? Command, string? Result);
 
 internal sealed record HistoryQuery(
-    string? Limit, string? To, string? From, string? MessageId, string? Since, string? Until, string? Operator);
+    string? Limit, string? To, string? From, string? MessageId, string? Since, string? Until, string? Operator, string? Fate = null,
+    string? Store = null, string? Client = null);

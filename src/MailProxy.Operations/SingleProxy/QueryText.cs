@@ -38,6 +38,14 @@ internal static class QueryText
         return isNumber && number >= 1 && number <= most ? number : null;
     }
 
+    /// <summary>Returns a parameter, unless it is too long.</summary>
+    public static string? Text(string? value, string name) =>
+        value?.Length > LongestValue ? throw Wrong($"{name} takes at most {LongestValue} characters") : value;
+
+    /// <summary>Returns the parameter <c>limit</c>, which is 100 if it is missing.</summary>
+    public static int Limit(string? value, int most) =>
+        NumberOf(value ?? "100", most) ?? throw Wrong($"limit takes a number from 1 to {most}");
+
     /// <summary>The error that a proxy answers with status 400.</summary>
     public static OperationException Wrong(string why) => new(why) { IsUsage = true };
 }

@@ -19,7 +19,7 @@ internal static class ProblemKinds
 
     public static ProblemKind TakeoverStopped { get; } = OfStore(
         "takeover_stopped", Critical, "An operator must decide about a server of {0}", "Its users cannot log in, or their mail waits at the senders.",
-        "Repair the server. Or, if another one is up and can bear its users: mailproxy servers drain {0} SERVER");
+        "Repair the server. Or, if another one is up and can bear its users: mailproxy servers drain {0} SERVER. With a standby: servers switch --force");
 
     public static ProblemKind StoreOffline { get; } = OfStore(
         "store_offline", Warning, "An operator has taken {0} offline", "The users of {0} cannot log in, and their mail waits at the senders.",
@@ -37,11 +37,36 @@ internal static class ProblemKinds
     public static ProblemKind StoreFailsLogins { get; } = OfStore(
         "store_fails_logins", Critical, "Logins fail at {0}", "Users of {0} cannot log in.", "Read the log of {0}, and check how proxies log in there.");
 
+    public static ProblemKind StoreDefersSomeMail { get; } = OfStore(
+        "store_defers_some_mail", Critical, "{0} puts off a part of its mail", "Mail for some users of {0} waits at the senders.",
+        "Read the log of {0}. To see whose mail: mailproxy mail --fate deferred --store {0}");
+
+    public static ProblemKind StoreFailsSomeLogins { get; } = OfStore(
+        "store_fails_some_logins", Critical, "A part of the logins fails at {0}", "Some users of {0} cannot log in.", "Read the log of {0}.");
+
+    public static ProblemKind StoreLacksUsers { get; } = OfStore(
+        "store_lacks_users", Critical, "{0} does not know its users", "Their mail waits at the senders, and bounces after some days.",
+        "Repair the list of users at {0}, or close these accounts in the directory too. To see them: mailproxy mail --fate deferred --store {0}");
+
+    public static ProblemKind StoreBounces { get; } = OfStore(
+        "store_bounces", Critical, "{0} bounces mail", "Mail for users of {0} goes back to its senders, who will not send it again.",
+        "Stop it by 'mailproxy stores offline {0}', and read the log of {0}. To see the senders: mailproxy mail --fate refused --store {0}");
+
+    public static ProblemKind StoreSlowLogins { get; } = OfStore(
+        "store_slow_logins", Warning, "Logins are slow at {0}", "Users of {0} wait, and some mail programs give up.", "Check the disk and the load of {0}.");
+
+    public static ProblemKind StoreSlowMail { get; } = OfStore(
+        "store_slow_mail", Warning, "{0} takes mail slowly", "Mail for the users of {0} comes late.", "Check the disk and the load of {0}.");
+
     public static ProblemKind StoreCertificate { get; } = OfStore(
         "store_certificate", Warning, "A certificate of {0} ends", "When it has ended, the users of {0} cannot log in.", "Renew the certificate.");
 
     public static ProblemKind StandbyBehind { get; } = OfStore(
         "standby_behind", Warning, "The standby of {0} cannot take over", "If {0} fails now, its users wait until it is repaired.", "Read the standby's log.");
+
+    public static ProblemKind OnStandby { get; } = OfStore(
+        "on_standby", Warning, "{0} runs on its standby", "After a takeover, users miss the mail that was not copied yet.",
+        "When the other server has caught up: mailproxy servers switch {0} SERVER");
 
     public static ProblemKind StoreWarns { get; } = OfStore("store_warns", Warning, "{0} needs repair", Nobody, "Read the log of {0}.");
 
@@ -49,10 +74,34 @@ internal static class ProblemKinds
         "directory_down", Critical, "The directory does not answer", "Users whom no proxy has cached cannot log in, and their mail waits at the senders.",
         "Repair the LDAP server, database or HTTP service.");
 
+    public static ProblemKind DirectoryFailsSome { get; } = new(
+        "directory_fails_some", Critical, "A part of the directory's answers fails", "Some users cannot log in, and their mail waits at the senders.",
+        "Read the log of the LDAP server, database or HTTP service.");
+
+    public static ProblemKind DirectorySlow { get; } = new(
+        "directory_slow", Warning, "The directory is slow", "Logins and mail wait for it.", "Check the load and the indexes of its server.");
+
+    public static ProblemKind DirectoryLostUsers { get; } = new(
+        "directory_lost_users", Critical, "The directory has lost users",
+        "They cannot log in. At each proxy that has noticed it, mail for unknown addresses waits at the senders.",
+        "Put the users back. If their accounts are closed, let their mail bounce: mailproxy directory accept-loss");
+
+    public static ProblemKind RegularUsersRefused { get; } = new(
+        "regular_users_refused", Critical, "Many regular users are refused", "They cannot log in, although they could before.",
+        "Check what has changed in the directory. For one of them, run: mailproxy user why USER");
+
+    public static ProblemKind DirectoriesDisagree { get; } = new(
+        "directories_disagree", Critical, "The proxies' directories disagree", "Some users' logins fail and their mail bounces, depending on the proxy.",
+        "Bring the users' file or the directory's replica of each proxy up to date.");
+
+    public static ProblemKind SettingsDisagree { get; } = new(
+        "settings_disagree", Warning, "The proxies' settings disagree", "Users and mail are treated differently, depending on the proxy.",
+        "Give the proxies the same settings. If they are meant to differ, name the settings in Watch:MayDiffer.");
+
     public static ProblemKind DirectoryWarns { get; } = new("directory_warns", Warning, "The directory needs repair", Nobody, "Correct what is named here.");
 
     public static ProblemKind ConsulDown { get; } = new(
-        "consul_down", Warning, "Consul does not answer", "Nobody: the proxies use the last routes. But no user can be moved or locked.",
+        "consul_down", Warning, "Consul does not answer", "Nobody: the proxies use the last routes. But no user can be moved, and a lock reaches only running proxies.",
         "Repair Consul, or the proxies' token. Do not restart proxies meanwhile.");
 
     public static ProblemKind RoutesLost { get; } = new(
@@ -79,10 +128,23 @@ internal static class ProblemKinds
         "Put the homes into the directory, and run: mailproxy pins prune");
 
     public static ProblemKind NoRoute { get; } = new(
-        "no_route", Warning, "Logins find no store", "Users without a route cannot log in.", "Find them in the log, and run: mailproxy route USER");
+        "no_route", Warning, "Users have no store", "Users without a route cannot log in, and their mail waits at the senders.",
+        "Find them in the log, and run: mailproxy route USER");
 
     public static ProblemKind RelayFails { get; } = new(
         "relay_fails", Critical, "The relay takes no mail", "Users cannot send to other domains.", "Read the relay's log, and check the proxies' account there.");
+
+    public static ProblemKind RelayFailsSome { get; } = new(
+        "relay_fails_some", Critical, "The relay refuses a part of the mail", "Some users cannot send to other domains.", "Read the relay's log.");
+
+    public static ProblemKind RelaySlow { get; } = new(
+        "relay_slow", Warning, "The relay is slow", "Users wait when they send to other domains.", "Check the disk and the load of the relay.");
+
+    public static ProblemKind MilterSkipped { get; } = new(
+        "milter_skipped", Warning, "A milter is skipped", "Mail passes without its check or its signature.", "Repair or restart the milter.");
+
+    public static ProblemKind MilterSlow { get; } = new(
+        "milter_slow", Warning, "A milter is slow", "Mail comes late, and users wait when they send.", "Check the load of the milter, and its DNS.");
 
     public static ProblemKind MilterFails { get; } = new(
         "milter_fails", Critical, "A milter does not answer", "Mail that it must check waits at the senders.", "Repair or restart the milter.");
@@ -92,6 +154,10 @@ internal static class ProblemKinds
 
     public static ProblemKind JobStuck { get; } = new(
         "job_stuck", Warning, "Job {0} stands still", "Users whose move has begun may be on hold.", "Remove the cause, or run: mailproxy jobs stop {0}");
+
+    public static ProblemKind JobFailed { get; } = new(
+        "job_failed", Warning, "Job {0} has failed", "Users whom it was to move are still where they were.",
+        "Remove the cause, and repeat the command. To leave it at that: mailproxy jobs stop {0}");
 
     public static ProblemKind MailSetAside { get; } = new(
         "mail_set_aside", Warning, "Mail is set aside until you decide", "Its users may miss it.",
@@ -105,7 +171,22 @@ internal static class ProblemKinds
         "no_proxy", Critical, "No proxy answers", "If they are down, nobody can log in and all mail waits.", "On a proxy's machine: systemctl status mailproxy-proxy");
 
     public static ProblemKind ProxySilent { get; } = OfProxy(
-        "proxy_silent", Warning, "{0} does not answer", "Its users connect to the others. Its problems are missing here.", "On its machine: systemctl status mailproxy-proxy");
+        "proxy_silent", Warning, "{0} does not answer", "If it still serves users, commands do not reach them. Its problems are missing here.",
+        "On its machine: systemctl status mailproxy-proxy. If it is switched off for good: mailproxy proxies forget {0}");
+
+    public static ProblemKind ProxyLostConsul { get; } = OfProxy(
+        "proxy_lost_consul", Warning, "{0} has lost Consul", "It serves users with old routes, so a user who moves may reach the old store there.",
+        "Repair its Consul token or agent, or take it out: mailproxy proxies drain {0}");
+
+    public static ProblemKind ClockOff { get; } = OfProxy(
+        "clock_off", Warning, "The clock of {0} is off", "Its times in logs and in 'mailproxy mail' are wrong, and tokens may be refused there.",
+        "Check the time service on its machine: timedatectl");
+
+    public static ProblemKind ProxyFull { get; } = OfProxy(
+        "proxy_full", Critical, "{0} has no room for connections", "Whoever connects to {0} is turned away.", "Raise Limits:Connections, or add a proxy.");
+
+    public static ProblemKind SpoolFails { get; } = OfProxy(
+        "spool_fails", Critical, "{0} cannot keep messages on its disk", "Large messages wait at their senders.", "Check the folder of Milter:SpoolPath.");
 
     public static ProblemKind ProxyIsolated { get; } = OfProxy(
         "proxy_isolated", Critical, "{0} reaches no store", "Whoever connects to {0} cannot log in.", "Check the network and the certificates of {0}.");

@@ -16,25 +16,31 @@ internal static class ProblemList
 
     private const int MostNames = 3;
 
-    // The move of a large mailbox takes minutes, and a drain reports it only at its end.
-    private static readonly TimeSpan JobPatience = TimeSpan.FromMinutes(15);
-
-    // Another node takes up the job of a dead one within this time.
-    private static readonly TimeSpan TakeUpPatience = TimeSpan.FromMinutes(2);
+    // For each kind: the problems of the same subject that explain it, so that it is left out.
+    private static readonly ILookup<string, ProblemKind> Causes = new (ProblemKind Cause, ProblemKind[] Effects)[]
+    {
+        (StoreDown, [StoreDefersMail, StoreFailsLogins, ServerDown, StoreDefersSomeMail, StoreFailsSomeLogins, StoreSlowLogins, StoreSlowMail]),
+        (StoreOffline, [StoreDefersMail, StoreFailsLogins, ServerDown, StoreDefersSomeMail, StoreFailsSomeLogins]),
+        (StoreFull, [StoreDefersMail, StoreDefersSomeMail, StoreFilling]),
+        (StoreDefersMail, [StoreDefersSomeMail]),
+        (StoreFailsLogins, [StoreFailsSomeLogins]),
+        (DirectoryDown, [DirectoryFailsSome, DirectorySlow]),
+        (DirectoryLostUsers, [RegularUsersRefused]),
+        (RelayFails, [RelayFailsSome]),
+    }.SelectMany(row => row.Effects, (row, effect) => (row.Cause, effect.Name)).ToLookup(one => one.Name, one => one.Cause);
 
     public static StatusAnswer Of(
         IReadOnlyList<NodeAnswer<NodeFindings>> answers, IReadOnlyList<JobListing> jobs, IReadOnlyDictionary<string, StoreRoom> rooms, DateTimeOffset now,
-        IReadOnlyList<SetAsideFile>? setAside = null, LastSearch? search = null)
+        IReadOnlyList<SetAsideFile>? setAside = null, LastSearch? search = null, IReadOnlyList<Finding>? differences = null)
     {
-        var nodes = WithoutFalseDeaths(answers.Values());
+        var nodes = WithoutFalseDeaths([.. answers.Where(answer => answer.Value is not null).Select(WithoutOwnConsul)]);
         var seen = nodes.SelectMany(node => Isolate(node, nodes).Select(finding => (Finding: finding, Node: (string?)node.Node)))
-            .Concat(OfSilence(answers).Concat(OfSenders(nodes)).Concat(OfJobs(jobs, now)).Concat(OfRooms(rooms)).Select(finding => (finding, (string?)null)))
-            .Concat(OfSetAside(setAside ?? []).Concat(search?.Findings ?? []).Select(finding => (finding, (string?)null)))
+            .Concat(OfSilence(answers).Concat(OfLostConsul(answers)).Concat(OfSenders(nodes)).Concat(JobFindings.Of(jobs, now))
+                .Concat(OfRooms(rooms)).Select(finding => (finding, (string?)null)))
+            .Concat(OfSetAside(setAside ?? []).Concat(search?.Findings ?? []).Concat(differences ?? []).Select(finding => (finding, (string?)null)))
             .ToLookup(one => (one.Item1.Kind, one.Item1.Subject));
-        bool Has(ProblemKind kind, string subject) => seen.Contains((kind.Name, subject));
-        bool IsExplained(string kind, string store) =>
-            ((kind == StoreDefersMail.Name || kind == StoreFailsLogins.Name || kind == ServerDown.Name) && (Has(StoreDown, store) || Has(StoreOffline, store)))
-            || ((kind == StoreDefersMail.Name || kind == StoreFilling.Name) && Has(StoreFull, store));
+        bool IsExplained(string kind, string subject) => Causes[kind].Any(cause => seen.Contains((cause.Name, subject)));
+
         List<ClusterProblem> problems =
         [
             .. seen.Where(group => !IsExplained(group.Key.Kind, group.Key.Subject))
@@ -86,18 +92,24 @@ internal static class ProblemList
         ? [NoProxy.At("", answers is [var first, ..] ? $"{first.Proxy.Node}: {first.Problem}" : "Consul lists none")]
         : answers.Unanswered().Select(proxy => ProxySilent.At(proxy.Node, proxy.Problem));
 
+    private static IEnumerable<Finding> OfLostConsul(IReadOnlyList<NodeAnswer<NodeFindings>> answers) =>
+        from answer in answers
+        where answer is { Proxy.HasLostConsul: true, Value: not null }
+        let told = answer.Value!.Findings.FirstOrDefault(IsAboutConsul)
+        select ProxyLostConsul.At(answer.Proxy.Node, told?.Detail ?? "it has no session there", told?.Since);
+
+    // Consul itself has just answered, so what such a proxy says about it is that proxy's own problem.
+    private static NodeFindings WithoutOwnConsul(NodeAnswer<NodeFindings> answer) => answer.Proxy.HasLostConsul
+        ? answer.Value! with { Findings = [.. answer.Value.Findings.Where(finding => !IsAboutConsul(finding))] }
+        : answer.Value!;
+
+    private static bool IsAboutConsul(Finding finding) => finding.Kind == ConsulDown.Name || finding.Kind == RoutingWarns.Name;
+
     private static IEnumerable<Finding> OfSenders(IReadOnlyList<NodeFindings> nodes) =>
         nodes.Select(node => node.AlarmRecipients).Where(count => count > 0).DefaultIfEmpty(int.MaxValue).Min() is var alarm
             ? SendersAnswer.Add(nodes.SelectMany(node => node.Senders)).Where(sender => sender.Recipients >= alarm && !sender.IsLocked)
                 .Select(sender => HeavySender.At(sender.User, $"{sender.Recipients} recipients in other domains within an hour, last from {sender.Client}", sender.Since))
             : [];
-
-    private static IEnumerable<Finding> OfJobs(IReadOnlyList<JobListing> jobs, DateTimeOffset now) =>
-        from listing in jobs
-        let job = listing.Job
-        let since = listing.IsDriven ? job.Advanced ?? job.Seen : job.Seen
-        where job.State == JobStates.NeedsOperator || (job.State == JobStates.Running && now - since > (listing.IsDriven ? JobPatience : TakeUpPatience))
-        select JobStuck.At(job.Id, $"'{job.Command}' is {(listing.IsInterrupted ? "run by no node" : job.State)}. {job.Last.Split('\n')[0]}", since);
 
     private static IEnumerable<Finding> OfSetAside(IReadOnlyList<SetAsideFile> files)
     {

@@ -14,20 +14,47 @@ internal static class StatusOperation
     {
         using var timeout = new CancellationTokenSource(Patience, call.Cluster.Time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, timeout.Token);
-        var asking = call.Cluster.Proxies.AskAnyAsync(AskAsync, call.Stop);
+        var asking = call.Cluster.Proxies.AskAnyAsync((client, node, stop) => AskAsync(client, node, call.Cluster.Time, stop), call.Stop);
         var (jobs, rooms) = (JobsAsync(call.Cluster, limit.Token), RoomsAsync(call.Cluster, limit.Token));
         var setAside = call.Cluster.SetAside.ReadAsync(call, limit.Token);
         var search = LastSearch.ReadAsync(call.Cluster, limit.Token);
         await Task.WhenAll(jobs, rooms, setAside, search).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var answers = await asking;
+        var differences = await CompareAsync(call, answers);
         return ProblemList.Of(
-            await asking, jobs.IsCompletedSuccessfully ? await jobs : [], rooms.IsCompletedSuccessfully ? await rooms : new Dictionary<string, StoreRoom>(),
-            call.Cluster.Time.GetUtcNow(), setAside.IsCompletedSuccessfully ? await setAside : [], search.IsCompletedSuccessfully ? await search : null);
+            answers, jobs.IsCompletedSuccessfully ? await jobs : [], rooms.IsCompletedSuccessfully ? await rooms : new Dictionary<string, StoreRoom>(),
+            call.Cluster.Time.GetUtcNow(), setAside.IsCompletedSuccessfully ? await setAside : [], search.IsCompletedSuccessfully ? await search : null,
+            differences);
     }
 
-    // A proxy answers before its probes of hung servers have ended, so it is asked again.
-    private static async Task<AdminAnswer<NodeFindings>> AskAsync(AdminClient client, Uri node, CancellationToken stop) =>
-        await ProxyRequests.Problems.AskAsync(client, node, stop) is var first && first.Value is { IsLooking: true }
-            ? await ProxyRequests.Problems.AskAsync(client, node, stop) : first;
+    private static async Task<List<Finding>> CompareAsync(OperationCall call, IReadOnlyList<NodeAnswer<NodeFindings>> answers)
+    {
+        // A directory that hangs would only delay the answer.
+        var comparable = answers.Where(answer => answer.Value is { Settings.ComparesDirectory: true } node
+            && !node.Findings.Any(finding => finding.Kind == ProblemKinds.DirectoryDown.Name));
+        var directories = await call.Cluster.Directories.FindAsync(call, [.. comparable.Select(answer => answer.Proxy)]);
+        var nodes = answers.Values();
+        return
+        [
+            .. new[] { directories }.OfType<Finding>(), .. SettingsComparison.Find(nodes),
+            .. ClockOffsets.Find(nodes, call.Cluster.Settings.Watch.ClockOffset),
+        ];
+    }
+
+    private static async Task<AdminAnswer<NodeFindings>> AskAsync(AdminClient client, Uri node, TimeProvider time, CancellationToken stop)
+    {
+        var asked = time.GetUtcNow();
+        var answer = await ProxyRequests.Problems.AskAsync(client, node, stop);
+
+        // A proxy answers before its probes of hung servers have ended, so it is asked again.
+        if (answer.Value is { IsLooking: true })
+        {
+            asked = time.GetUtcNow();
+            answer = await ProxyRequests.Problems.AskAsync(client, node, stop);
+        }
+
+        return answer.Value is { } told ? new(told with { ClockOffset = ClockOffsets.Of(told.Now, asked, time.GetUtcNow()) }, null) : answer;
+    }
 
     private static async Task<IReadOnlyList<JobListing>> JobsAsync(ClusterView cluster, CancellationToken stop)
     {

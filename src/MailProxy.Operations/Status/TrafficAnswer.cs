@@ -5,6 +5,9 @@ namespace MailProxy.Operations.Status;
 public sealed record TrafficAnswer(
     IReadOnlyList<TrafficSample> Samples, IReadOnlyDictionary<string, TrafficCounts> Stores, IReadOnlyList<UnansweredProxy> Unanswered) : Answer
 {
+    /// <summary>The last day, in steps of five minutes. Null without <c>--day</c>.</summary>
+    public IReadOnlyList<TrafficSample>? Day { get; init; }
+
     internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
 
     internal TrafficCounts LastMinute => Samples.TakeLast(60 / TrafficSamples.StepSeconds).Aggregate(TrafficCounts.None, (sum, one) => sum.Add(one.Counts));
@@ -14,10 +17,18 @@ public sealed record TrafficAnswer(
 
     internal override string ToText()
     {
-        var table = new TextTable("LAST MINUTE", "LOGINS", "REFUSED", "FAILED", "LOGIN MS", "DELIVERED", "DEFERRED", "REJECTED");
-        foreach (var (name, one) in Stores.OrderBy(store => store.Key, StringComparer.Ordinal).Append(new("all", LastMinute)))
+        var table = new TextTable("LAST MINUTE", "LOGINS", "REFUSED", "FAILED", "LOGIN MS", "DELIVERED", "DEFERRED", "REJECTED", "BOUNCED");
+        var rows = Stores.OrderBy(store => store.Key, StringComparer.Ordinal).Append(new("all", LastMinute)).ToList();
+        if (Day is not null)
         {
-            table.Add(name, $"{one.Served}", $"{one.Refused}", $"{one.Failed}", $"{Milliseconds(one):0}", $"{one.Delivered}", $"{one.Deferred}", $"{one.Rejected}");
+            rows.Add(new("all, last day", Day.Aggregate(TrafficCounts.None, (sum, one) => sum.Add(one.Counts))));
+        }
+
+        foreach (var (name, one) in rows)
+        {
+            table.Add(
+                name, $"{one.Served}", $"{one.Refused}", $"{one.Failed}", $"{Milliseconds(one):0}", $"{one.Delivered}", $"{one.Deferred}", $"{one.Rejected}",
+                $"{one.Bounced}");
         }
 
         return table.ToString();

@@ -11,34 +11,21 @@ internal sealed class KnownRooms : IDisposable
     private static readonly TimeSpan FreshForMetrics = TimeSpan.FromMinutes(1);
 
     private readonly Meter _meter = new("MailProxy.Room");
-    private readonly Lock _gate = new();
     private readonly Func<ClusterView> _open;
-    private readonly TimeProvider _time;
-    private Task<IReadOnlyDictionary<string, StoreRoom>>? _reading;
+    private readonly SharedAnswer<IReadOnlyDictionary<string, StoreRoom>> _rooms;
     private volatile IReadOnlyDictionary<string, StoreRoom> _last = new Dictionary<string, StoreRoom>();
-    private long _readAt;
 
     /// <param name="open">Returns the cluster as this node sees it now.</param>
     public KnownRooms(Func<ClusterView> open, TimeProvider time)
     {
-        (_open, _time) = (open, time);
+        (_open, _rooms) = (open, new(AskAsync, time));
         _meter.CreateObservableGauge("mailproxy.store.users", () => Observe(room => room.Users), "{user}", "Users who live at a store.");
         _meter.CreateObservableGauge("mailproxy.store.mail", () => Observe(room => room.Octets), "By", "Size of the mail at a store.");
         _meter.CreateObservableGauge("mailproxy.store.free", () => Observe(room => room.FreeOctets), "By", "Mail that a store can still take.");
     }
 
-    public Task<IReadOnlyDictionary<string, StoreRoom>> ReadAsync(TimeSpan fresh = default)
-    {
-        lock (_gate)
-        {
-            if (_reading is null || (_reading.IsCompleted && _time.GetElapsedTime(_readAt) > fresh + (FreshForEachStore * _last.Count)))
-            {
-                (_readAt, _reading) = (_time.GetTimestamp(), Task.Run(AskAsync));
-            }
-
-            return _reading;
-        }
-    }
+    public Task<IReadOnlyDictionary<string, StoreRoom>> ReadAsync(TimeSpan fresh = default) =>
+        _rooms.GetAsync(fresh + (FreshForEachStore * _last.Count));
 
     public void Dispose() => _meter.Dispose();
 

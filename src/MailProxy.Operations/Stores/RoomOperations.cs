@@ -23,8 +23,7 @@ internal static class RoomOperations
         var byKind = stores.ToLookup(store => StoreKinds.Of(store) == StoreKind.Reference);
         async Task AskAsync()
         {
-            var reach = cluster.Settings.LoadStoreReach();
-            using var clients = new StoreApiClients(reach.ClientCertificate, reach.Authorities, reach.Network);
+            using var clients = new StoreApiClients(cluster.Settings.LoadStoreReach());
             await Task.WhenAll(byKind[true].Where(store => store.State != StoreState.Offline).Select(
                 async store => rooms[store.Id] = await StoreRoom.AskAsync(clients, store, cluster.Time, limit.Token)));
         }

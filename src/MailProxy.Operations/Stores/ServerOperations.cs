@@ -22,15 +22,7 @@ internal static class ServerOperations
     {
         var (desk, isDrained) = (DeskOf(call), request is DrainServerRequest);
         var server = Find(await desk.ListAsync(call.Stop), request.Store, request.Server).Name;
-        try
-        {
-            await desk.SetDrainedAsync(request.Store, server, isDrained, call.Stop);
-        }
-        catch (InvalidOperationException exception)
-        {
-            throw new OperationException(exception.Message, exception);
-        }
-
+        await ChangeAsync(desk.SetDrainedAsync(request.Store, server, isDrained, call.Stop));
         if (isDrained)
         {
             await FollowAsync(call, desk, request.Store, server);
@@ -39,11 +31,24 @@ internal static class ServerOperations
         return new(request.Store, server, isDrained ? "drained" : "online");
     }
 
-    private static ServerAdmin DeskOf(OperationCall call) =>
+    /// <summary>Waits for a change of a table, and turns its refusal into the operator's error.</summary>
+    internal static async Task ChangeAsync(Task change)
+    {
+        try
+        {
+            await change;
+        }
+        catch (InvalidOperationException exception)
+        {
+            throw new OperationException(exception.Message, exception);
+        }
+    }
+
+    internal static ServerAdmin DeskOf(OperationCall call) =>
         call.Cluster.Proxies.Servers ?? throw new OperationException("Routing:Mode is static: users are kept on one server each only with Consul.");
 
     // Finds the server that an operator named by its name or address.
-    private static ServerLook Find(IReadOnlyList<ServerListing> stores, string store, string server)
+    internal static ServerLook Find(IReadOnlyList<ServerListing> stores, string store, string server)
     {
         var found = stores.FirstOrDefault(listing => listing.Store == store) ?? throw new OperationException(
             stores.Count == 0 ? "No store has several servers." : $"{store} is no store with several servers. These are: {string.Join(", ", stores.Select(known => known.Store))}.");

@@ -33,6 +33,14 @@ public sealed record DrainServerRequest : ServerStateRequest;
 
 public sealed record ServerOnlineRequest : ServerStateRequest;
 
+public sealed record ServerCaughtUpRequest : ServerStateRequest;
+
+public sealed record SwitchServerRequest : ServerStateRequest
+{
+    [Option("Do not wait until the server has caught up. Users miss the mail that it lacks.")]
+    public bool Force { get; init; }
+}
+
 public sealed record ServerStateAnswer(string Store, string Server, string State) : Answer
 {
     internal override string ToText() => $"{Server} of {Store} is {State}.";

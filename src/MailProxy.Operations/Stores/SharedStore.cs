@@ -54,14 +54,23 @@ public sealed record SharedStore(
     {
         { IsSpreadFree: true } => "its users may use any server (spread: free)",
         { IsOutdated: true } => "Consul has an older table than the proxies: was it restored from a backup? See docs/shared-storage.md",
+        { Spread: not ServerSpread.One, Missing: [_, ..] } =>
+            $"changes wait for these proxies, which do not take part: {string.Join(", ", listing.Missing)}. Upgrade them, or read their /readyz?verbose",
         { Missing: [_, ..] } => $"a user may be on several servers, because these proxies do not take part: {string.Join(", ", listing.Missing)}. "
             + "Are they older versions? If not, their /readyz?verbose says why",
         { Epoch: null } => "the proxies begin to keep each user on one server",
         _ when listing.Servers.Sum(server => server.Places) is var kept && kept < PlaceHash.Count =>
             $"the proxies begin to keep each user on one server: {kept} of {PlaceHash.Count} places are done",
-        { Lost: [_, ..] } => $"each user is on one server; changes wait for {string.Join(", ", listing.Lost)}, which does not run and may still have users on servers. "
+        { Lost: [_, ..] } => $"{Kept(listing)}; changes wait for {string.Join(", ", listing.Lost)}, which does not run and may still have users on servers. "
             + "If it is switched off for good: mailproxy proxies forget NODE",
-        { Unconfirmed: [_, ..] } => $"each user is on one server; a change waits for {string.Join(", ", listing.Unconfirmed)}",
+        { Unconfirmed: [_, ..] } => $"{Kept(listing)}; a change waits for {string.Join(", ", listing.Unconfirmed)}",
+        _ => Kept(listing),
+    };
+
+    private static string Kept(ServerListing listing) => listing.Spread switch
+    {
+        ServerSpread.Domain => "the users of each domain are on one server",
+        ServerSpread.Standby => "all users are on one server, and each other one has its own copy",
         _ => "each user is on one server",
     };
 }

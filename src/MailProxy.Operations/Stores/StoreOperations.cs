@@ -39,7 +39,7 @@ internal static class StoreOperations
         }
 
         await consul.SetStoreStateAsync(id, word, call.Stop);
-        return new(id, word);
+        return new(id, word) { Unreached = await UnreachedProxies.DescribeAsync(call) };
     }
 
     public static async Task<SlotsAnswer> ListSlotsAsync(OperationCall call, SlotsRequest _)

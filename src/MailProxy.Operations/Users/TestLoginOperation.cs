@@ -22,7 +22,8 @@ internal static class TestLoginOperation
 
         // Even a proxy opens the directory again, because its own would count a wrong password against the user.
         await using var directory = UserDirectoryFactory.Create(
-            config.Directory, NullLoggerFactory.Instance, call.Cluster.Time, masterSeparator: config.MasterSeparator);
+            config.Directory, NullLoggerFactory.Instance, call.Cluster.Time, masterSeparator: config.MasterSeparator,
+            stores: (found, request, limit) => TryAtStoreAsync(call, found, request, limit));
         var report = new UserTestReport(user, call.Remarks);
         try
         {
@@ -49,5 +50,16 @@ internal static class TestLoginOperation
         }
 
         return report.ToAnswer();
+    }
+
+    private static async Task<AuthenticationResult> TryAtStoreAsync(
+        OperationCall call, DirectoryUser user, AuthenticationRequest request, CancellationToken stop)
+    {
+        var (routing, time) = (call.Cluster.Routing, call.Cluster.Time);
+        await routing.ReadyAsync(stop);
+        using var proxy = new ProxyNode(
+            call.Cluster.Settings.LoadProxySettings(), new Transport.Portable.PortableTransport(time), await call.Cluster.DirectoryAsync(stop),
+            routing.Router, NullLogger<ProxyNode>.Instance, time, Random.Shared);
+        return await proxy.TryAtStoreAsync(user, request, stop);
     }
 }

@@ -3,7 +3,7 @@ using MailProxy.Operations.Locating;
 
 namespace MailProxy.Operations.Users;
 
-/// <summary><c>mailproxy user why</c>, <c>find</c>, <c>unblock</c>, <c>hold</c> and <c>release</c>.</summary>
+/// <summary><c>mailproxy user why</c>, <c>find</c>, <c>unblock</c>, <c>hold</c> and <c>release</c>, and <c>directory accept-loss</c>.</summary>
 internal static class UserOperations
 {
     /// <summary>Asks all proxies, and tells why a user cannot log in.</summary>
@@ -38,11 +38,27 @@ internal static class UserOperations
     /// <summary>Only a users' file can list its users. With another directory, this finds those who have a session or a lock.</summary>
     public static async Task<FoundUsers> FindAsync(OperationCall call, FindUsersRequest request)
     {
-        const int Most = 50;
         var query = new FindQuery(request.Part.Trim());
         var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.Users.With(query), call.Stop);
         var users = answers.Values().SelectMany(names => names).Distinct().Order(StringComparer.Ordinal).ToList();
-        return new([.. users.Take(Most)], users.Count > Most, answers.Unanswered());
+        List<string> shown = [.. users.Take(NamesQuery.Most)];
+        var found = new FoundUsers(shown, users.Count > shown.Count, answers.Unanswered());
+        if (!request.Details)
+        {
+            return found;
+        }
+
+        // Any one proxy with fresh routes can tell. An older one does not know the request.
+        var one = answers.Where(answer => answer.Value is not null).Select(answer => answer.Proxy).OrderBy(proxy => proxy.HasLostConsul).Take(1);
+        var states = await call.Cluster.Proxies.AskEachAsync(one, ProxyRequests.UserStates.With(new(shown)), call.Stop);
+        return found with { Details = states.Values() is [var lines] ? lines : shown.ConvertAll(user => new UserLine(user, null, null)) };
+    }
+
+    /// <summary>Lets mail for the users whom the directory has lost bounce.</summary>
+    public static async Task<AcceptedUserLoss> AcceptLossAsync(OperationCall call, AcceptUserLossRequest _)
+    {
+        var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.AcceptUserLoss.AskAsync, call.Stop);
+        return new([.. answers.Where(answer => answer.Value is { Gone: > 0 }).Select(answer => answer.Proxy.Node)], answers.Unanswered());
     }
 
     /// <summary>
@@ -63,6 +79,6 @@ internal static class UserOperations
         await using var context = call.Cluster.OpenMoves(call.Operator);
         var (hold, isHeld) = (new UserHold(context), request is HoldUserRequest);
         var (name, store) = await (isHeld ? hold.HoldAsync(request.User, call.Stop) : hold.ReleaseAsync(request.User, call.Stop));
-        return new(name, store, isHeld ? "held" : "active");
+        return new(name, store, isHeld ? "held" : "active") { Unreached = await UnreachedProxies.DescribeAsync(call) };
     }
 }

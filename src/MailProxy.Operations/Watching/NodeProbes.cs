@@ -53,13 +53,14 @@ internal sealed class NodeProbes(WatchedNode node, CancellationToken stop)
             where store.State != StoreState.Offline
             from server in store.Servers
             where !server.IsOut
-            from service in new[] { MainServiceOf(server), StoreService.Lmtp }.Distinct()
+            from service in new[] { MainServiceOf(server), store.HasQueue ? StoreService.Smtp : StoreService.Lmtp }.Distinct()
             let endpoint = server.For(service)
             where endpoint is { IsDown: false }
             orderby !before.Stores.ContainsKey(endpoint), _tried.GetValueOrDefault(endpoint)
             select (store, service, endpoint)).DistinctBy(one => one.endpoint).ToList();
         var chosen = all.Take(MostAddresses).ToList();
         var (directory, consul) = (TryAsync(AskDirectoryAsync), TryAsync(AskConsulAsync));
+        var survey = node.Proxy.Bounces.LookAsync();
         var problems = await Task.WhenAll(chosen.Select(one => TryAsync(
             async limit => (await node.Proxy.Health.LookAsync(one.store, one.service, one.endpoint, node.Proxy.Health.ProbeTimeout, limit))?.Text,
             node.Proxy.Health.ProbeTimeout * 2)));
@@ -69,6 +70,7 @@ internal sealed class NodeProbes(WatchedNode node, CancellationToken stop)
         _tried = all.Index().ToDictionary(
             one => one.Item.endpoint, one => one.Index < MostAddresses ? began.Ticks : _tried.GetValueOrDefault(one.Item.endpoint));
         var full = await FindFullAsync(faults);
+        await survey;
         _last = new(faults, FaultOf(await directory, before.Directory), FaultOf(await consul, before.Consul)) { Full = full };
         lock (_gate)
         {

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using MailProxy.Operations.Mail;
 using MailProxy.Operations.Status;
+using MailProxy.Routing.Rules;
 
 namespace MailProxy.Operations.Watching;
 
@@ -44,6 +45,7 @@ internal sealed class NodeWatch : IAsyncDisposable
                 var left = Step - ((Node.Time.GetUtcNow().ToUnixTimeMilliseconds() + 500) % Step) + 500;
                 await Task.Delay(TimeSpan.FromMilliseconds(left), Node.Time, _loop.Token);
                 Samples.Take();
+                Node.Audit?.Save();
                 _finder.Find();
             }
         });
@@ -55,14 +57,18 @@ internal sealed class NodeWatch : IAsyncDisposable
         await probing.WaitAsync(LongestWait, Node.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return new(
             Node.Name, !probing.IsCompleted, Node.Routing.Router.Stores.Count, _finder.Find(), Senders(ToldSenders),
-            Node.Proxy.Settings.Submission.AlarmRecipients);
+            Node.Proxy.Settings.Submission.AlarmRecipients)
+        {
+            Settings = Node.Settings(),
+            Now = Node.Time.GetUtcNow(),
+        };
     }
 
     /// <summary>Lists the busiest senders. Locked ones come in addition, so that they hide nobody.</summary>
     public List<SenderLine> Senders(int count)
     {
         var locks = Node.Routing.Router.Locks;
-        return [.. Node.Proxy.Senders.Top(count + locks.Count).Select(sender => SenderLine.Of(sender, locks.ContainsKey(sender.User.ToLowerInvariant())))];
+        return [.. Node.Proxy.Senders.Top(count + locks.Count).Select(sender => SenderLine.Of(sender, LockNames.Find(locks, sender.User) is not null))];
     }
 
     public ValueTask DisposeAsync()

@@ -1,3 +1,4 @@
+using MailProxy.Operations.Diagnostics;
 using MailProxy.Operations.Mail;
 using MailProxy.Operations.Status;
 using static MailProxy.Operations.Status.ProblemKinds;
@@ -13,7 +14,8 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
     // Senders try again within this time.
     private static readonly TimeSpan CircleLasts = TimeSpan.FromMinutes(15);
 
-    private static readonly string[] WithSeveralDetails = [ProxyWarns.Name, RoutingWarns.Name, ServerFull.Name, TakeoverStopped.Name];
+    private static readonly string[] WithSeveralDetails =
+        [ProxyWarns.Name, RoutingWarns.Name, ServerFull.Name, TakeoverStopped.Name, MilterFails.Name, MilterSkipped.Name, MilterSlow.Name];
 
     private readonly Lock _gate = new();
     private Dictionary<(string Kind, string Subject), DateTimeOffset> _since = [];
@@ -24,7 +26,8 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         lock (_gate)
         {
             var (now, probed) = (node.Time.GetUtcNow(), probes.Results);
-            var found = OfStores(probed, now).Concat(OfServices(probed, now)).Concat(OfRoutes(probed, now)).Concat(OfNode()).OfType<Finding>()
+            var traffic = new TrafficFindings(node.Traffic, node.Proxy.Settings.Watch, now);
+            var found = OfStores(probed, traffic).Concat(OfServices(probed, traffic)).Concat(OfRoutes(probed, now)).Concat(OfNode()).OfType<Finding>()
                 .GroupBy(finding => (finding.Kind, finding.Subject)).ToList();
             _since = found.ToDictionary(same => same.Key, same => same.Select(one => one.Since).Append(_since.GetValueOrDefault(same.Key, now)).Min()!.Value);
             return found.ConvertAll(same => same.First() with
@@ -35,10 +38,7 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         }
     }
 
-    private static Finding? Of(FaultRun run, ProblemKind kind, string subject, DateTimeOffset now) =>
-        run.Look(now) is { } fault ? kind.At(subject, $"{fault.Count} failures in a row, the last: {fault.Detail}", fault.Since) : null;
-
-    private IEnumerable<Finding?> OfStores(ProbeResults probed, DateTimeOffset now)
+    private IEnumerable<Finding?> OfStores(ProbeResults probed, TrafficFindings traffic)
     {
         // A directory may name servers that no list of stores has.
         var stores = node.Routing.Router.Stores;
@@ -47,22 +47,22 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
             from store in stores
             from server in store.Servers
             from one in StoreFindings.FullAt(server, probed)
-            select (store.Id, IsMail: one.Full.Service == StoreService.Lmtp)).ToHashSet();
+            select (store.Id, IsMail: one.Full.Service.TakesMail())).ToHashSet();
         return
         [
             .. stores.SelectMany(store => StoreFindings.Of(store, probed)),
             .. node.Proxy.Health.Down.Where(down => !listed.Contains(down.Store)).Select(down => StoreDown.At(down.Store, down.Reason, down.Since)),
-            .. node.Traffic.Stores.Where(store => !full.Contains((store.Key, IsMail: true)))
-                .Select(store => Of(store.Value.Mail, StoreDefersMail, store.Key, now)),
-            .. node.Traffic.Stores.Where(store => !full.Contains((store.Key, IsMail: false)))
-                .Select(store => WithLikelyLimit(Of(store.Value.Logins, StoreFailsLogins, store.Key, now))),
+            .. node.Traffic.Stores.Where(store => !full.Contains((store.Key, IsMail: true))).SelectMany(store => traffic.OfMail(store.Key, store.Value)),
+            .. node.Traffic.Stores.Where(store => !full.Contains((store.Key, IsMail: false))).SelectMany(store => traffic.OfLogins(store.Key, store.Value))
+                .Select(WithLikelyLimit),
         ];
     }
 
     // Only at servers with places do the proxies watch whether failing logins recover as sessions end.
     private Finding? WithLikelyLimit(Finding? failing)
     {
-        if (failing is null || node.Routing.Router.Stores.FirstOrDefault(store => store.Id == failing.Subject) is not { Health.HasPlaces: false } store)
+        if (failing is null || failing.Kind == StoreSlowLogins.Name
+            || node.Routing.Router.Stores.FirstOrDefault(store => store.Id == failing.Subject) is not { Health.HasPlaces: false } store)
         {
             return failing;
         }
@@ -70,16 +70,22 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         return node.Proxy.Health.Fullness.Guess(store) is { } limit ? failing with { Detail = $"{failing.Detail}. It may be full: {limit}" } : failing;
     }
 
-    private IEnumerable<Finding?> OfServices(ProbeResults probed, DateTimeOffset now)
+    private IEnumerable<Finding?> OfServices(ProbeResults probed, TrafficFindings traffic)
     {
-        var directory = node.Directory.Unreadiness is { } reason ? DirectoryDown.At("", reason)
-            : probed.Directory is { } fault ? DirectoryDown.At("", fault.Reason, fault.Since) : Of(node.Traffic.Directory, DirectoryDown, "", now);
+        var down = node.Directory.Unreadiness is { } reason ? DirectoryDown.At("", reason)
+            : probed.Directory is { } fault ? DirectoryDown.At("", fault.Reason, fault.Since) : null;
         return
         [
-            directory ?? (node.Directory.Notice is { } notice ? DirectoryWarns.At("", notice) : null),
-            Of(node.Traffic.Relay.Mail, RelayFails, "", now), Of(node.Traffic.Milters, MilterFails, "", now), Of(node.Traffic.Other.Logins, NoRoute, "", now),
+            down ?? traffic.OfDirectory() ?? (node.Directory.Notice is { } notice ? DirectoryWarns.At("", notice) : null),
+            OfLostUsers() ?? traffic.OfRegularUsers(),
+            .. traffic.OfRelay(),
+            .. node.Proxy.Settings.Milter.Servers.Select(traffic.OfMilter),
+            .. traffic.OfProxy(node.Name),
         ];
     }
+
+    private Finding? OfLostUsers() => node.Proxy.Bounces.Loss is not { } loss ? null : DirectoryLostUsers.At(
+        "", $"{loss.Gone} of {loss.Asked} known users are gone, such as {loss.Example}; their mail is put off until {Diagnosis.Time(loss.Until)}", loss.Since);
 
     private IEnumerable<Finding?> OfRoutes(ProbeResults probed, DateTimeOffset now)
     {
@@ -96,6 +102,13 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         foreach (var stopped in consul.StoppedTakeovers)
         {
             yield return TakeoverStopped.At(stopped.Store, $"{stopped.Server} {stopped.Why}");
+        }
+
+        foreach (var standby in consul.Standbys)
+        {
+            yield return standby.OnStandby is { } serving ? OnStandby.At(standby.Store, serving) : null;
+            yield return standby.Unprotected is { } lack ? StandbyBehind.At(standby.Store, lack) : null;
+            yield return standby.Stuck is { } stuck ? TakeoverStopped.At(standby.Store, stuck) : null;
         }
 
         yield return consul.LostSince is { } since ? RoutesLost.At("", "'mailproxy routes lost' lists them", since) : null;
@@ -135,6 +148,10 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
             (CheckNames.Log, _, { } notice) => LinesDropped.At(node.Name, notice),
             _ => null,
         }),
+        node.Audit?.Notice is { } unsaved ? LinesDropped.At(node.Name, unsaved) : null,
+        node.Proxy.Limits.Count >= node.Proxy.Settings.Limits.Connections
+            ? ProxyFull.At(node.Name, $"it has the {node.Proxy.Settings.Limits.Connections} connections of Limits:Connections")
+            : null,
         .. node.Dropped().Where(lines => lines.Count > 0).Select(lines => LinesDropped.At(node.Name, $"{lines.Count} lines of the {lines.What} were dropped")),
     ];
 }
@@ -145,4 +162,13 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
 /// <param name="Senders">The users who sent most through this proxy.</param>
 /// <param name="AlarmRecipients">The proxy's <c>Submission:AlarmRecipients</c>.</param>
 internal sealed record NodeFindings(
-    string Node, bool IsLooking, int Stores, IReadOnlyList<Finding> Findings, IReadOnlyList<SenderLine> Senders, int AlarmRecipients);
+    string Node, bool IsLooking, int Stores, IReadOnlyList<Finding> Findings, IReadOnlyList<SenderLine> Senders, int AlarmRecipients)
+{
+    /// <summary>Null from proxies up to commit e2ebe377, like <see cref="Now"/>.</summary>
+    public NodeSettings? Settings { get; init; }
+
+    public DateTimeOffset? Now { get; init; }
+
+    /// <summary>By how much <see cref="Now"/> is ahead of the clock of whoever has asked. The asker fills this in.</summary>
+    internal TimeSpan? ClockOffset { get; init; }
+}

@@ -27,7 +27,7 @@ internal static class StoreFindings
 
         var partly =
             from service in store.Ports.Keys
-            let kind = service == StoreService.Lmtp ? StoreDefersMail : StoreFailsLogins
+            let kind = service.TakesMail() ? StoreDefersMail : StoreFailsLogins
             let faults = servers.Select(server => FaultOf(server, service, kind)).OfType<Finding>().ToList()
             where faults.Count > 0
             select faults.Count == servers.Count ? faults[0] : faults[0] with { Kind = ServerDown.Name };

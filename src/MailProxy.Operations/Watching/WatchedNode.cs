@@ -1,4 +1,5 @@
 using MailProxy.Http.Health;
+using MailProxy.Operations.Audit;
 using MailProxy.Proxy.History;
 
 namespace MailProxy.Operations.Watching;
@@ -9,6 +10,11 @@ internal sealed record WatchedNode(string Name, ProxyNode Proxy, IDirectoryProvi
     public required TrafficTally Traffic { get; init; }
 
     public MailHistory? History { get; init; }
+
+    public AuditTrail? Audit { get; init; }
+
+    /// <summary>It waits for nothing.</summary>
+    public Func<NodeSettings> Settings { get; init; } = () => NodeSettings.None;
 
     public required IReadOnlyList<IReadinessCheck> Checks { get; init; }
 

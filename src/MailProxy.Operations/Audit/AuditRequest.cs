@@ -1,10 +1,10 @@
 using MailProxy.Operations.Diagnostics;
 
-namespace MailProxy.Operations.Status;
+namespace MailProxy.Operations.Audit;
 
 public sealed record AuditRequest : Request<AuditAnswer>
 {
-    [Option("The newest lines at most.", Min = 1, Max = 10_000)]
+    [Option("The newest lines at most.", Min = 1, Max = AuditTrail.Most)]
     public int Limit { get; init; } = 100;
 }
 
@@ -17,6 +17,6 @@ public sealed record AuditAnswer(IReadOnlyList<AuditLine> Lines, IReadOnlyList<U
     {
         var table = new TextTable("TIME", "NODE", "OPERATOR", "CLIENT", "COMMAND", "RESULT");
         Lines.ToList().ForEach(line => table.Add(Diagnosis.Time(line.Time), line.Node, line.Operator, line.Client, line.Command, line.Result));
-        return Lines.Count == 0 ? "No node has written an audit line since it started." : table.ToString();
+        return Lines.Count == 0 ? "No audit line was found." : table.ToString();
     }
 }

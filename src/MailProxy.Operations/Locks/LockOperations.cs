@@ -1,0 +1,160 @@
+using MailProxy.Operations.Diagnostics;
+using MailProxy.Routing.Rules;
+
+namespace MailProxy.Operations.Locks;
+
+/// <summary><c>mailproxy locks</c>, and the commands that lock and unlock a user or a domain.</summary>
+internal static class LockOperations
+{
+    private const int LongestOperator = 100;
+
+    // A lock is urgent, and must work while the directory is down. But on a busy machine, a command needs seconds to open it.
+    private static readonly TimeSpan DirectoryPatience = TimeSpan.FromSeconds(8);
+
+    public static async Task<LockAnswer> SetUserAsync(OperationCall call, UserLockRequest request)
+    {
+        var typed = request.User.Trim().ToLowerInvariant();
+        var (name, isUnknown) = await AskDirectoryAsync(call, typed, (directory, limit) => FindUserAsync(directory, typed, limit));
+        var note = request is LockUserRequest locking ? NoteOf(call, locking.Reason) : null;
+
+        // An alias that was locked while the directory was down has a lock of its own.
+        if (note is null && name != typed && await SetAsync(call, typed, note: null) is { IsChanged: true } ofAlias)
+        {
+            return ofAlias;
+        }
+
+        return await SetAsync(call, name, note) with { IsUnknown = isUnknown };
+    }
+
+    public static async Task<LockAnswer> SetDomainAsync(OperationCall call, DomainLockRequest request)
+    {
+        var typed = LockNames.OfDomain(request.Domain.Trim().TrimEnd('.').ToLowerInvariant());
+        var (name, isUnknown) = await AskDirectoryAsync(call, typed, (directory, limit) => FindDomainAsync(directory, typed, limit));
+        var note = request is LockDomainRequest locking ? NoteOf(call, locking.Reason) : null;
+        return await SetAsync(call, name, note) with { IsUnknown = isUnknown };
+    }
+
+    public static async Task<LocksAnswer> ListAsync(OperationCall call, LocksRequest _)
+    {
+        var answers = await call.Cluster.Proxies.AskAsync(null, ProxyRequests.Locks.AskAsync, call.Stop);
+        var places = answers.Where(answer => answer.Value is not null)
+            .Select(answer => (Name: answer.Proxy.Node, Locks: InAscii(answer.Value!))).ToList();
+        try
+        {
+            if (call.Cluster.Proxies.Consul is { } consul)
+            {
+                places.Insert(0, ("Consul", InAscii(await consul.LocksAsync(call.Stop))));
+            }
+        }
+        catch (ConsulException exception) when (places.Count > 0)
+        {
+            await call.Notes.WriteLineAsync($"These are only the proxies' locks: {exception.Message}");
+        }
+
+        var lines = places.SelectMany(place => place.Locks).DistinctBy(one => one.Key).OrderBy(one => one.Key, StringComparer.Ordinal).Select(
+            one => new LockLine(one.Key, one.Value, [.. places.Where(place => !place.Locks.ContainsKey(one.Key)).Select(place => place.Name)]));
+        return new([.. lines], answers.Unanswered());
+    }
+
+    private static Dictionary<string, string> InAscii(IReadOnlyDictionary<string, string> locks) =>
+        locks.DistinctBy(one => LockNames.InAscii(one.Key)).ToDictionary(one => LockNames.InAscii(one.Key), one => one.Value);
+
+    private static string NoteOf(OperationCall call, string? reason) =>
+        $"by {PrintableText.Of(call.Operator, LongestOperator)} at {Diagnosis.Time(call.Cluster.Time.GetUtcNow())}"
+        + (string.IsNullOrWhiteSpace(reason) ? "" : $": {PrintableText.Of(reason.Trim())}");
+
+    /// <param name="note">Null to unlock.</param>
+    private static async Task<LockAnswer> SetAsync(OperationCall call, string name, string? note)
+    {
+        var nodes = call.Cluster.Proxies;
+        var (isChanged, notInConsul) = (false, (string?)null);
+        try
+        {
+            isChanged = nodes.Consul is { } consul && await consul.SetLockAsync(name, note, call.Stop);
+        }
+        catch (ConsulException exception) when (exception.Fault is not (ConsulFault.Denied or ConsulFault.Permanent))
+        {
+            // A thief does not wait for Consul.
+            notInConsul = exception.Message;
+        }
+
+        var ask = note is null ? ProxyRequests.Unlock.With(new(name)) : ProxyRequests.Lock.With(new(name, note));
+        var answers = (await nodes.AskAsync(null, ask, call.Stop)).Select(answer => RequireDomains(answer, name)).ToList();
+        var told = answers.Values();
+        if (nodes.Consul is null && told.Count == 0)
+        {
+            throw new OperationException($"{answers[0].Proxy.Node} did not confirm the change: {answers[0].Problem}");
+        }
+
+        var forgetful = answers.Where(answer => answer.Value is { IsForgottenAtRestart: true }).Select(answer => answer.Proxy.Node).ToList();
+        if (note is not null && forgetful.Count > 0)
+        {
+            await call.Notes.WriteLineAsync(nodes.Consul is null
+                ? "A restart of the proxy ends this lock, because Routing:LockFile is not set."
+                : $"{string.Join(", ", forgetful)} got the lock only by the admin API. Without Routing:LastGood:File, a restart forgets that.");
+        }
+
+        // A proxy without an admin API gets the lock from Consul too, but cannot confirm it.
+        var needed = answers.Where(answer => answer.Proxy.Admin is not null || answer.Proxy.HasLostConsul || notInConsul is not null);
+        return new(
+            name, note is not null, isChanged || told.Any(change => change.IsDone),
+            [.. answers.Where(answer => answer.Value is not null).Select(answer => answer.Proxy.Node)], needed.Unanswered())
+        {
+            StillLockedBy = told.Select(change => change.StillLockedBy).FirstOrDefault(domain => domain is not null),
+            NotInConsul = notInConsul,
+        };
+    }
+
+    // Proxies up to commit e2ebe377 take @domain for a user's name, and confirm its lock.
+    private static NodeAnswer<NodeLock> RequireDomains(NodeAnswer<NodeLock> answer, string name) =>
+        LockNames.IsDomain(name) && answer.Value is { IsOfDomain: false }
+            ? new(answer.Proxy, null, "it runs an older version of MailProxy, which cannot lock a domain")
+            : answer;
+
+    // Returns the name that sessions have, or else the typed one.
+    private static async Task<(string Name, bool IsUnknown)> AskDirectoryAsync(
+        OperationCall call, string typed, Func<IDirectoryProvider, CancellationToken, Task<(string? Name, bool IsUnknown)>> find)
+    {
+        using var timeout = new CancellationTokenSource(DirectoryPatience, call.Cluster.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, timeout.Token);
+        try
+        {
+            var (name, isUnknown) = await find(await call.Cluster.DirectoryAsync(limit.Token), limit.Token);
+            if (name is not null || isUnknown)
+            {
+                return (name?.ToLowerInvariant() ?? typed, isUnknown);
+            }
+        }
+        catch (OperationCanceledException) when (!call.Stop.IsCancellationRequested)
+        {
+            // The name is taken as it was typed.
+        }
+
+        await call.Notes.WriteLineAsync($"The directory does not confirm {typed}. So it must be spelt as 'mailproxy sessions' shows it.");
+        return (typed, false);
+    }
+
+    private static async Task<(string? Name, bool IsUnknown)> FindUserAsync(IDirectoryProvider directory, string typed, CancellationToken limit)
+    {
+        var result = (directory.Takes & CredentialKinds.Passwords) == 0 ? null : await directory.InspectAsync(typed, "imap", limit);
+        if (result is { User: { } known } && (!result.IsUntold || known.IsOfStore))
+        {
+            return (known.Name, false);
+        }
+
+        if (await directory.LookUpAfreshAsync(typed, limit) is { Users: [var only], Elsewhere: [] })
+        {
+            return (only.Name, false);
+        }
+
+        return (null, result is { Outcome: AuthenticationOutcome.NoSuchUser, IsUntold: false });
+    }
+
+    private static async Task<(string? Name, bool IsUnknown)> FindDomainAsync(IDirectoryProvider directory, string typed, CancellationToken limit) =>
+        (await directory.LookUpAfreshAsync($"postmaster{typed}", limit)).Outcome switch
+        {
+            LookupOutcome.NotOurDomain => (null, true),
+            LookupOutcome.TemporarilyUnavailable => (null, false),
+            _ => (typed, false),
+        };
+}

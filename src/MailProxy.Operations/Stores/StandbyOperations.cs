@@ -1,0 +1,67 @@
+using MailProxy.Routing.Places;
+
+namespace MailProxy.Operations.Stores;
+
+/// <summary><c>mailproxy servers switch</c> and <c>servers caught-up</c>. See docs/standby.md.</summary>
+internal static class StandbyOperations
+{
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan TellAfter = TimeSpan.FromSeconds(3);
+
+    public static async Task<ServerStateAnswer> SetCaughtUpAsync(OperationCall call, ServerCaughtUpRequest request)
+    {
+        var desk = ServerOperations.DeskOf(call);
+        var server = ServerOperations.Find(await desk.ListAsync(call.Stop), request.Store, request.Server).Name;
+        await ServerOperations.ChangeAsync(desk.SetCaughtUpAsync(request.Store, server, call.Stop));
+
+        // The proxies take the word back at once if the server is still away.
+        await Task.Delay(TellAfter, call.Cluster.Time, call.Stop);
+        var now = ServerOperations.Find(await desk.ListAsync(call.Stop), request.Store, server);
+        return now.IsBehind
+            ? throw new OperationException($"{server} is still behind, because {now.Why}.")
+            : new(request.Store, server, "caught-up");
+    }
+
+    public static async Task<ServerStateAnswer> SwitchAsync(OperationCall call, SwitchServerRequest request)
+    {
+        var desk = ServerOperations.DeskOf(call);
+        var server = ServerOperations.Find(await desk.ListAsync(call.Stop), request.Store, request.Server).Name;
+        var order = request.Force ? SwitchOrder.Forced : SwitchOrder.Planned;
+        await ServerOperations.ChangeAsync(desk.OrderSwitchAsync(request.Store, server, order, call.Stop));
+        var (began, told) = (call.Cluster.Time.GetTimestamp(), "");
+        while (true)
+        {
+            var listings = await desk.ListAsync(call.Stop);
+            var now = ServerOperations.Find(listings, request.Store, server);
+            if (now is { Places: > 0, IsWaiting: false })
+            {
+                return new(request.Store, server, "serving");
+            }
+
+            if (!now.IsWaiting)
+            {
+                var why = now.Why.Length > 0 ? now.Why : "another switch or a takeover came between";
+                throw new OperationException($"{server} does not have the users, because {why}. See docs/standby.md#a-planned-switch.");
+            }
+
+            var waiting = WaitingFor(listings.First(listing => listing.Store == request.Store), now);
+            if (waiting != told && call.Cluster.Time.GetElapsedTime(began) >= TellAfter)
+            {
+                await call.Notes.WriteLineAsync($"Waiting for {told = waiting}.");
+            }
+
+            await Task.Delay(LookEvery, call.Cluster.Time, call.Stop);
+        }
+    }
+
+    private static string WaitingFor(ServerListing listing, ServerLook server)
+    {
+        if (server.Places > 0)
+        {
+            return "the program Promote";
+        }
+
+        var proxies = listing.Unconfirmed.Union(listing.Missing).ToList();
+        return proxies.Count > 0 ? $"these proxies: {string.Join(", ", proxies)}" : $"{server.Name} to be ready";
+    }
+}

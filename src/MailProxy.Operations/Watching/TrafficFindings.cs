@@ -1,0 +1,74 @@
+using MailProxy.Operations.Status;
+using MailProxy.Proxy.Milter;
+using static MailProxy.Operations.Status.ProblemKinds;
+
+namespace MailProxy.Operations.Watching;
+
+/// <summary>Finds problems in the logins and the mail that have failed or were slow. A null is no problem.</summary>
+internal sealed class TrafficFindings(TrafficTally traffic, WatchOptions options, DateTimeOffset now)
+{
+    public IEnumerable<Finding?> OfLogins(string store, StoreTally tally) =>
+    [
+        Failing(tally.Logins, StoreFailsLogins, StoreFailsSomeLogins, store),
+        Slow(tally.SlowLogins, StoreSlowLogins, store),
+    ];
+
+    public IEnumerable<Finding?> OfMail(string store, StoreTally tally) =>
+    [
+        Failing(tally.Mail, StoreDefersMail, StoreDefersSomeMail, store),
+        Failing(tally.UnknownUsers, StoreLacksUsers, StoreLacksUsers, store),
+        Failing(tally.Bounces, StoreBounces, StoreBounces, store),
+
+        // Closed accounts get such answers too, so it takes a large share.
+        Of(tally.DeniedUsers.Share(now, options.LeastFaults, options.RefusedUsersPercent), StoreBounces, store, "failed"),
+        Slow(tally.SlowMail, StoreSlowMail, store),
+    ];
+
+    public Finding? OfDirectory()
+    {
+        var slow = Slow(traffic.Directory.Slow, DirectorySlow, "");
+        return Failing(traffic.Directory.Failures, DirectoryDown, DirectoryFailsSome, "") ?? slow;
+    }
+
+    public Finding? OfRegularUsers()
+    {
+        var served = traffic.Stores.Values.Append(traffic.Other).Sum(store => store.Read().Served);
+        return traffic.Regulars?.Look(now, served, options) is not { } share ? null : RegularUsersRefused.At(
+            "", $"{share.Faults} users at their usual addresses, beside {share.Attempts - share.Faults} good logins, the last: {share.Detail}", share.Since);
+    }
+
+    public IEnumerable<Finding?> OfRelay() =>
+        [Failing(traffic.Relay.Mail, RelayFails, RelayFailsSome, ""), Slow(traffic.Relay.SlowMail, RelaySlow, "")];
+
+    public Finding? OfMilter(MilterServerOptions milter)
+    {
+        var tally = traffic.Of(milter);
+        var kind = milter.OnFailure == MilterFailure.Accept ? MilterSkipped : MilterFails;
+        var slow = Slow(tally.Slow, MilterSlow, "");
+        return Failing(tally.Failures, kind, kind, "") ?? (slow is null ? null : slow with { Detail = $"{milter.Name}: {slow.Detail}" });
+    }
+
+    public IEnumerable<Finding?> OfProxy(string node) =>
+    [
+        Failing(traffic.Other.Logins, NoRoute, NoRoute, ""),
+        Failing(traffic.Other.Mail, NoRoute, NoRoute, ""),
+        Of(traffic.Spool.Look(now), SpoolFails, node, "failures"),
+    ];
+
+    private static Finding? Of(LastingFault? run, ProblemKind kind, string subject, string faults) =>
+        run is null ? null : kind.At(subject, $"{run.Count} {faults} in a row, the last: {run.Detail}", run.Since);
+
+    private static Finding? Of(FailedShare? share, ProblemKind kind, string subject, string verb) =>
+        share is null ? null : kind.At(subject, $"{share.Faults} of the last {share.Attempts} attempts {verb}, the last: {share.Detail}", share.Since);
+
+    // Where only a part fails, three failures in a row are soon seen too. So a run counts only if it is most of the share.
+    private Finding? Failing(FaultWatch watch, ProblemKind all, ProblemKind some, string subject)
+    {
+        var (share, run) = (watch.Share(now, options.LeastFaults, options.FaultPercent), watch.Run(now));
+        var isTotal = run is not null && (share is null || 2L * run.Count > share.Faults);
+        return isTotal ? Of(run, all, subject, "failures") : Of(share, some, subject, "failed");
+    }
+
+    private Finding? Slow(FaultWatch watch, ProblemKind kind, string subject) =>
+        Of(watch.Share(now, options.LeastFaults, options.FaultPercent), kind, subject, "were slow") ?? Of(watch.Run(now), kind, subject, "slow answers");
+}
