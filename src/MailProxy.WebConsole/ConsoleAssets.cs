@@ -8,7 +8,7 @@ namespace MailProxy.WebConsole;
 internal static class ConsoleAssets
 {
     // The URLs change with each build, so browsers can safely cache the files for a year.
-    private static readonly string Folder = $"/console/assets/{typeof(ConsoleAssets).Module.ModuleVersionId:N}/";
+    private static readonly string Folder = $"console/assets/{typeof(ConsoleAssets).Module.ModuleVersionId:N}/";
 
     private static readonly ConcurrentDictionary<string, byte[]> Compressed = new(StringComparer.Ordinal);
 

@@ -16,7 +16,8 @@ public static class ConsoleSite
 
     public static void AddServices(IServiceCollection services, IOperations operations)
     {
-        services.AddSingleton(operations).AddSingleton(TimeProvider.System).AddSingleton<SharedAnswers>().AddScoped<OperatorClient>();
+        services.AddSingleton(operations).AddSingleton(TimeProvider.System).AddSingleton<SharedAnswers>();
+        services.AddScoped<OperatorClient>().AddScoped<BrowserClock>();
 
         // The data protection keys are needed only for pages that are currently open, so they need not outlive the process.
         services.AddDataProtection().UseEphemeralDataProtectionProvider();
@@ -39,6 +40,6 @@ public static class ConsoleSite
         application.UseAntiforgery();
         application.MapGet(ConsoleAssets.Pattern, ConsoleAssets.ServeAsync);
         application.MapRazorComponents<App>().AddInteractiveServerRenderMode(options => options.ContentSecurityFrameAncestorsPolicy = null);
-        application.MapGet("/", () => Results.Redirect("/console"));
+        application.MapGet("/", () => Results.Redirect("console"));
     }
 }

@@ -45,6 +45,7 @@ public sealed class ConsoleBrowser : IAsyncLifetime
         {
             BaseURL = url,
             ViewportSize = new ViewportSize { Width = width, Height = 800 },
+            TimezoneId = "Asia/Kolkata",
             ReducedMotion = ReducedMotion.Reduce,
             ColorScheme = isDark ? ColorScheme.Dark : ColorScheme.Light,
         });

@@ -1,5 +1,6 @@
 using MailProxy.Http.Admin;
 using MailProxy.Operations.Jobs;
+using MailProxy.Operations.Locks;
 using MailProxy.Operations.Moving;
 using MailProxy.Operations.Users;
 using MailProxy.Testing;
@@ -18,6 +19,7 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
         { "overview", "/console" },
         { "users", "/console/users" },
         { "user", "/console/users/alice%40example.org" },
+        { "locks", "/console/locks" },
         { "sessions", "/console/sessions" },
         { "stores", "/console/stores" },
         { "failures", "/console/failures" },
@@ -81,7 +83,11 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
         var api = new FixedOperations();
         await using var page = await browser.OpenAsync(api, "/console/mail?to=bob%40example.org", width: 390);
         await page.Page.GetByRole(AriaRole.Button, new() { Name = "Search" }).ClickAsync();
-        await Expect(page.Page.GetByText("<<b>@example.net>")).ToBeVisibleAsync();
+
+        // Until the result is there, the page's first such button is in the table of senders.
+        await page.Page.GetByRole(AriaRole.Region, new() { Name = "Mail", Exact = true })
+            .GetByRole(AriaRole.Button, new() { Name = "Details" }).First.ClickAsync();
+        await Expect(page.Page.GetByText("<<b>59@example.net>")).ToBeVisibleAsync();
         await Expect(page.Page.GetByText("proxy-2 keeps no history")).ToBeVisibleAsync();
         await ConsoleBrowser.SaveAsync(page, "mail-found");
         await page.CheckAccessAsync();
@@ -90,9 +96,10 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
         await page.GoAsync("/console/users?user=lic");
         await page.Page.GetByRole(AriaRole.Link, new() { Name = "alice@example.org" }).ClickAsync();
         await page.Page.GetByRole(AriaRole.Button, new() { Name = "Lock", Exact = true }).ClickAsync();
+        await page.Page.GetByLabel("Reason, for other operators").FillAsync("stolen");
         await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Lock" }).ClickAsync();
         await Expect(page.Page.GetByRole(AriaRole.Button, new() { Name = "Close" })).ToBeVisibleAsync();
-        Assert.Equal(new LockUserRequest { User = "alice@example.org" }, Assert.Single(api.Changes));
+        Assert.Equal(new LockUserRequest { User = "alice@example.org", Reason = "stolen" }, Assert.Single(api.Changes));
     }
 
     [Fact]
@@ -146,12 +153,12 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
     }
 
     [Fact]
-    public async Task Ten_thousand_sessions_can_be_scrolled_and_searched()
+    public async Task Ten_thousand_sessions_can_be_sorted_and_searched()
     {
         await using var page = await browser.OpenAsync(new FixedOperations { Sessions = 10_000 }, "/console/sessions");
-        var list = page.Page.Locator(".long");
-        await list.EvaluateAsync("list => list.scrollTop = list.scrollHeight");
-        await Expect(page.Page.GetByText("user9999@example.org")).ToBeVisibleAsync();
+        var list = page.Page.GetByRole(AriaRole.Region, new() { Name = "Sessions" });
+        await list.GetByRole(AriaRole.Button, new() { Name = "Age" }).ClickAsync();
+        await Expect(list.GetByRole(AriaRole.Link).First).ToHaveTextAsync("user9999@example.org");
         await page.Page.GetByPlaceholder("user, store, address ...").FillAsync("user5000@");
         await Expect(list.GetByRole(AriaRole.Link)).ToHaveCountAsync(1);
         await Expect(list.GetByRole(AriaRole.Link)).ToHaveTextAsync("user5000@example.org");

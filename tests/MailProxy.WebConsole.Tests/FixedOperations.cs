@@ -4,9 +4,12 @@ using System.Text.Json;
 using MailProxy.Http.Admin;
 using MailProxy.Moves;
 using MailProxy.Operations;
+using MailProxy.Operations.Audit;
 using MailProxy.Operations.Jobs;
+using MailProxy.Operations.Locks;
 using MailProxy.Operations.Mail;
 using MailProxy.Operations.Moving;
+using MailProxy.Operations.Pins;
 using MailProxy.Operations.Proxies;
 using MailProxy.Operations.Sessions;
 using MailProxy.Operations.Status;
@@ -30,7 +33,7 @@ internal sealed class FixedOperations : IOperations
 
     private const string LongName = "maximiliane.mustermann-schmidt@buchhaltung.example.org";
 
-    private static readonly TrafficCounts Counts = new(50, 3, 1, 0.5, 20, 2, 4);
+    private static readonly TrafficCounts Counts = new(50, 3, 1, 0.5, 20, 2, 4) { Bounced = 1 };
     private static readonly DateTimeOffset Then = DateTimeOffset.UnixEpoch;
 
     public ConcurrentQueue<Request> Changes { get; } = new();
@@ -42,6 +45,11 @@ internal sealed class FixedOperations : IOperations
     public bool IsEmpty { get; set; }
 
     public int Sessions { get; set; } = 40;
+
+    /// <summary>What <c>status</c> finds, or null for the usual two problems.</summary>
+    public IReadOnlyList<ClusterProblem>? Problems { get; set; }
+
+    public MailRequest? LastSearch { get; private set; }
 
     public async Task<Answer> RunAsync(Request request, ClaimsPrincipal who, Action<Answer> report, CancellationToken cancellationToken)
     {
@@ -56,24 +64,50 @@ internal sealed class FixedOperations : IOperations
                 : new SlotsAnswer(4096, 3, [new("store-1", 3072, 0.75, 3, "0-1023, 2048-4095"), new("store-2", 1024, 0.25, 1, "1024-2047")]),
             LoginsRequest => new LoginsAnswer([.. Enumerable.Range(0, 60).Select(Minute)], []),
             SessionsRequest sessions => SessionList(IsEmpty ? 0 : sessions.User is null ? Sessions : 2),
-            JobsRequest => new JobsAnswer(IsEmpty ? [] : [new("0a1b2c3d", "stores drain store-1", "running", "ann", "proxy-1", Then, "12 users moved") { Progress = new(12, 30, 0, 1_000, 4_000, 6, 120, 300) }]),
+            JobsRequest => new JobsAnswer(IsEmpty ? [] : Jobs()),
             StatusRequest => new StatusAnswer(
-                IsEmpty ? Severity.Ok : Severity.Critical, 2, 3, IsEmpty ? [] : [Trouble(Severity.Critical), Trouble(Severity.Warning)]),
-            TrafficRequest => new TrafficAnswer(
-                [.. Enumerable.Range(0, IsEmpty ? 0 : 360).Select(step => new TrafficSample(Then.AddSeconds(10 * step), 4000 + step, Counts))],
-                new Dictionary<string, TrafficCounts> { ["store-1"] = Counts }, []),
+                IsEmpty ? Severity.Ok : Severity.Critical, 2, 3, Problems ?? (IsEmpty ? [] : [Trouble(Severity.Critical), Trouble(Severity.Warning)])),
+            TrafficRequest traffic => new TrafficAnswer(Samples(360, 10), new Dictionary<string, TrafficCounts> { ["store-1"] = Counts }, [])
+            {
+                Day = traffic.Day ? Samples(288, 300) : null,
+            },
+            LocksRequest => new LocksAnswer(IsEmpty ? [] : [new("@old.example", "by ann at 03:00: unpaid", []), new(LongName, "by ann at 03:10", ["proxy-2"])], []),
+            PinsRequest => new PinsAnswer(
+                IsEmpty ? 0 : 1, new Dictionary<string, int>(), new Dictionary<string, int>(), IsEmpty ? [] : [new(LongName, "store-2", "plain", null, null)]),
             SendersRequest => new SendersAnswer(IsEmpty ? [] : [new(LongName, 412, Then, Then, "2001:db8:1234:5678:9abc:def0:1234:5678", "4479", true)], []),
             AuditRequest => new AuditAnswer(IsEmpty ? [] : [new(Then, "proxy-1", "Ann (web console)", "192.0.2.1", $"user lock {LongName}", "done")], []),
-            FindUsersRequest find => new FoundUsers([.. new[] { "alice@example.org", LongName }.Where(name => name.Contains(find.Part, StringComparison.Ordinal))], false, []),
-            MailRequest mail => new MailAnswer(
-                [new("proxy-1", new(Then, MailFate.Deferred, mail.To!, "", LongName, "", "<b>@example.net", "s1.1", "mx", "192.0.2.1", "451 4.4.1 Later", "store-2", "down"))],
-                false, [new("proxy-1", true, Then), new("proxy-2", false, null)], []),
+            FindUsersRequest find => Find([.. new[] { "alice@example.org", LongName }.Where(name => name.Contains(find.Part, StringComparison.Ordinal))]),
+            MailRequest mail => Search(LastSearch = mail),
             WhyRequest why => Why(why.User),
             Operations.Locating.LocateRequest locate => Locate(locate.User!, report),
             TraceRequest => Trace(report),
             _ => Change(request, report),
         };
     }
+
+    private static FoundUsers Find(string[] names) =>
+        new(names, false, []) { Details = [.. names.Select(name => new UserLine(name, "store-1", name == LongName ? "locked" : "active"))] };
+
+    private static MailAnswer Search(MailRequest mail) => new(
+        [
+            .. Enumerable.Range(0, 60).Select(index => new MailLine("proxy-1", new(
+                Then.AddMinutes(index), index % 3 == 0 ? MailFate.Refused : MailFate.Delivered, mail.To ?? "bob@example.org", "",
+                index == 58 ? "=1+1\u202e@example.net" : LongName, "", $"<b>{index}@example.net", "s1.1", "mx", "192.0.2.1",
+                "550 5.1.1 There is no such user here, and this answer is far too long for one line", "store-2", "down"))),
+        ],
+        false, [new("proxy-1", true, Then), new("proxy-2", false, null)], []);
+
+    private static JobAnswer[] Jobs() =>
+    [
+        new("0a1b2c3d", "stores drain store-1", "running", "ann", "proxy-1", Then, "12 users moved") { Progress = new(12, 30, 0, 1_000, 4_000, 6, 120, 300) },
+        new("4e5f6a7b", "stores drain store-2", "stopped", "ann", "proxy-1", Then, "3 users moved.\n27 users are left.")
+        {
+            Rest = new DrainStoreRequest { Store = "store-2" },
+        },
+    ];
+
+    private TrafficSample[] Samples(int count, int seconds) =>
+        [.. Enumerable.Range(0, IsEmpty ? 0 : count).Select(step => new TrafficSample(Then.AddSeconds(seconds * step), 4000 + step, Counts))];
 
     private static Ended Trace(Action<Answer> report)
     {

@@ -48,7 +48,9 @@ public sealed class PackedConsoleTests(ConsoleBrowser browser) : IClassFixture<C
         }
 
         await console.GoAsync("/console/sessions");
-        await Assertions.Expect(page.Locator(".long").GetByRole(AriaRole.Link)).ToHaveTextAsync("alice@example.org");
+        await Assertions.Expect(page.Locator(".paged").GetByRole(AriaRole.Link)).ToHaveTextAsync("alice@example.org");
+        var export = await page.RunAndWaitForDownloadAsync(() => page.GetByRole(AriaRole.Button, new() { Name = "Export" }).ClickAsync());
+        Assert.Equal("sessions.csv", export.SuggestedFilename);
 
         await console.GoAsync("/console");
         using var second = Process.GetProcessById(int.Parse(Regex.Match(stores, @"store-2: process (\d+)").Groups[1].Value, CultureInfo.InvariantCulture));

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Components.Authorization;
 namespace MailProxy.WebConsole.Api;
 
 /// <summary>Runs operations on behalf of the signed-in user.</summary>
-public sealed class OperatorClient(IOperations operations, SharedAnswers shared, AuthenticationStateProvider authentication)
+public sealed class OperatorClient(IOperations operations, SharedAnswers shared, AuthenticationStateProvider authentication, BrowserClock clock)
 {
     /// <summary>False if the user has read-only access.</summary>
     public async Task<bool> MayChangeAsync() => (await UserAsync()).IsInRole(nameof(AdminRole.Operator));
@@ -21,6 +21,8 @@ public sealed class OperatorClient(IOperations operations, SharedAnswers shared,
     public async Task<T> GetAsync<T>(Request<T> request)
         where T : Answer
     {
+        // No answer is shown before its times can be.
+        await clock.Known;
         var who = await UserAsync();
         return (T)await shared.GetAsync(request, () => operations.RunAsync(request, who, _ => { }, CancellationToken.None));
     }
@@ -43,6 +45,7 @@ public sealed class OperatorClient(IOperations operations, SharedAnswers shared,
     /// <exception cref="OperationException">The request failed.</exception>
     public async IAsyncEnumerable<Answer> FollowAsync(Request request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        await clock.Known;
         var reports = Channel.CreateUnbounded<Answer>();
         var running = operations.RunAsync(request, await UserAsync(), report => reports.Writer.TryWrite(report), cancellationToken);
         _ = running.ContinueWith(_ => reports.Writer.Complete(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
@@ -58,9 +61,9 @@ public sealed class OperatorClient(IOperations operations, SharedAnswers shared,
             yield return answer;
         }
 
-        if (answer.Silent is [var (node, problem), ..])
+        if (answer.Gaps(isChange: OperationTable.For(request).Effect == Effect.Changes).ToList() is [_, ..] gaps)
         {
-            throw new OperationException($"{node} does not answer: {problem}");
+            throw new OperationException(string.Join(' ', gaps));
         }
     }
 

@@ -42,11 +42,8 @@ internal static class Words
         _ => string.Create(CultureInfo.InvariantCulture, $"{octets / 1e9:0.0} GB"),
     };
 
-    /// <summary>The time zone of the node that serves the console.</summary>
-    public static string Zone => ZoneOf(DateTimeOffset.Now);
-
-    public static string Time(DateTimeOffset? time) =>
-        time?.ToLocalTime() is { } local ? string.Create(CultureInfo.InvariantCulture, $"{local:yyyy-MM-dd HH:mm:ss} {ZoneOf(local)}") : "";
+    /// <summary>Returns null for a field that was left empty.</summary>
+    public static string? Given(string? text) => string.IsNullOrWhiteSpace(text) ? null : text.Trim();
 
     public static string Number(long? count) => count?.ToString("N0", CultureInfo.InvariantCulture) ?? "-";
 
@@ -61,12 +58,20 @@ internal static class Words
         return store.Operator == StoreState.Offline ? "offline"
             : Has(ProblemKinds.StoreDown) || store.Health == StoreState.Offline ? "down"
             : Has(ProblemKinds.StoreFull) || Has(ProblemKinds.ServerFull) ? "full"
-            : Has(ProblemKinds.StoreDefersMail) || Has(ProblemKinds.StoreFailsLogins) || Has(ProblemKinds.TakeoverStopped) ? "failing"
+            : ProblemKinds.ByName.Values.Any(kind => kind is { IsOfStore: true, Severity: Severity.Critical } && Has(kind)) ? "failing"
+            : Has(ProblemKinds.StoreSlowLogins) || Has(ProblemKinds.StoreSlowMail) ? "slow"
             : store.Operator == StoreState.Draining ? "draining"
             : ProblemKinds.ByName.Values.Any(kind => kind.IsOfStore && Has(kind)) ? "needs care" : "online";
     }
 
-    public static string StateOf(ProxyAnswer proxy) => proxy.Node is not { } node ? "no answer" : node.IsReady || node.State != "serving" ? node.State : "not ready";
+    public static string StateOf(ProxyAnswer proxy) => proxy switch
+    {
+        { Node: null } => "no answer",
+        { Node.State: not "serving" } => proxy.Node.State,
+        { Node.IsReady: false } => "not ready",
+        { Listed.HasLostConsul: true } => "without Consul",
+        _ => "serving",
+    };
 
     public static string Of(StoreState state) => state.ToString().ToLowerInvariant();
 
@@ -84,6 +89,4 @@ internal static class Words
     /// <summary>Joins a refusal's reason and its detail, which often begins with the same words.</summary>
     public static string Of(AdminRefused login) => login.Detail.Length == 0 ? Of(login.Reason)
         : login.Reason == "bad_credentials" ? login.Detail : $"{Of(login.Reason)}: {login.Detail}";
-
-    private static string ZoneOf(DateTimeOffset time) => time.Offset == TimeSpan.Zero ? "UTC" : time.ToString("'UTC'zzz", CultureInfo.InvariantCulture);
 }
