@@ -53,6 +53,16 @@ tests:
       - { series: 'mailproxy_problems{mailproxy_problem="routes_lost"}', values: '_x120 1x120' }
       - { series: 'mailproxy_problems{mailproxy_problem="relay_fails"}', values: '_x120 1x120' }
       - { series: 'mailproxy_problems{mailproxy_problem="milter_fails"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="store_bounces", mailproxy_store="store-6"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="store_slow_mail", mailproxy_store="store-6"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="directory_lost_users"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="regular_users_refused"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_cluster_problems{mailproxy_problem="directories_disagree"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="milter_skipped"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="relay_slow"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="proxy_full"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_cluster_problems{mailproxy_problem="clock_off"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="store_offline", mailproxy_store="store-6"}', values: '_x120 1x120' }
       - { series: 'mailproxy_senders_alarm', values: '200x240' }
       - { series: 'mailproxy_senders_recipients{instance="proxy-1:8081", mailproxy_sender="0a1b"}', values: '0x120 120x120' }
       - { series: 'mailproxy_senders_recipients{instance="proxy-2:8081", mailproxy_sender="0a1b"}', values: '0x120 120x120' }
@@ -100,6 +110,16 @@ tests:
           - { labels: '{alertname="ProxyBusy"}', value: 1 }
           - { labels: '{alertname="PasswordsGuessed"}', value: 1 }
           - { labels: '{alertname="LogIncomplete"}', value: 1 }
+          - { labels: '{alertname="StoreBounces"}', value: 1 }
+          - { labels: '{alertname="StoreSlow"}', value: 1 }
+          - { labels: '{alertname="UsersLost"}', value: 1 }
+          - { labels: '{alertname="UsersRefused"}', value: 1 }
+          - { labels: '{alertname="DirectoriesDisagree"}', value: 1 }
+          - { labels: '{alertname="MilterSkipped"}', value: 1 }
+          - { labels: '{alertname="ServiceSlow"}', value: 1 }
+          - { labels: '{alertname="ProxyTurnsAway"}', value: 1 }
+          - { labels: '{alertname="NeedsCare"}', value: 1 }
+          - { labels: '{alertname="LeftOutOfService"}', value: 1 }
     alert_rule_test:
       - eval_time: 62m
         alertname: StoreDown

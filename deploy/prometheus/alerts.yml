@@ -74,14 +74,28 @@ groups:
           summary: 'Store {{ $labels.mailproxy_store }} has only {{ $value | humanize }}B left.'
           runbook_url: docs/runbooks.md#storefilling
       - alert: StoreFails
-        expr: 'max by (mailproxy_store) (mailproxy_problems{mailproxy_problem=~"store_defers_mail|store_fails_logins"}) unless max by (mailproxy_store) (mailproxy_problems{mailproxy_problem=~"store_down|store_full|store_offline"})'
+        expr: 'max by (mailproxy_store) (mailproxy_problems{mailproxy_problem=~"store_defers_mail|store_fails_logins|store_defers_some_mail|store_fails_some_logins|store_lacks_users"}) unless max by (mailproxy_store) (mailproxy_problems{mailproxy_problem=~"store_down|store_full|store_offline"})'
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: 'Store {{ $labels.mailproxy_store }} answers, but its mail or its logins fail.'
           runbook_url: docs/runbooks.md#storefails
+      - alert: StoreBounces
+        expr: 'max by (mailproxy_store) (mailproxy_problems{mailproxy_problem="store_bounces"})'
+        for: 15s
+        labels: { severity: critical }
+        annotations:
+          summary: 'Store {{ $labels.mailproxy_store }} bounces mail for its users.'
+          runbook_url: docs/runbooks.md#storebounces
+      - alert: StoreSlow
+        expr: 'max by (mailproxy_store) (mailproxy_problems{mailproxy_problem=~"store_slow_logins|store_slow_mail"})'
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Logins or mail are slow at store {{ $labels.mailproxy_store }}.'
+          runbook_url: docs/runbooks.md#storeslow
       - alert: StoreNeedsRepair
-        expr: 'max by (mailproxy_store, mailproxy_problem) (mailproxy_problems{mailproxy_problem=~"standby_behind|store_warns"})'
+        expr: 'max by (mailproxy_store, mailproxy_problem) (mailproxy_problems{mailproxy_problem=~"standby_behind|on_standby|store_warns"})'
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -102,12 +116,33 @@ groups:
           summary: 'Stores refuse logins that the directory has allowed.'
           runbook_url: docs/runbooks.md#storerefusesproxy
       - alert: DirectoryFails
-        expr: 'max (mailproxy_problems{mailproxy_problem="directory_down"})'
+        expr: 'max (mailproxy_problems{mailproxy_problem=~"directory_down|directory_fails_some"})'
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: 'The directory does not answer.'
+          summary: 'The directory does not answer, or a part of its answers fails.'
           runbook_url: docs/runbooks.md#directoryfails
+      - alert: UsersLost
+        expr: 'max (mailproxy_problems{mailproxy_problem="directory_lost_users"})'
+        for: 15s
+        labels: { severity: critical }
+        annotations:
+          summary: 'The directory has lost users, so mail for unknown addresses is put off.'
+          runbook_url: docs/runbooks.md#userslost
+      - alert: UsersRefused
+        expr: 'max (mailproxy_problems{mailproxy_problem="regular_users_refused"})'
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'Many users are refused at addresses from which they have logged in before.'
+          runbook_url: docs/runbooks.md#usersrefused
+      - alert: DirectoriesDisagree
+        expr: 'max (mailproxy_cluster_problems{mailproxy_problem="directories_disagree"})'
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'The proxies differ in which users they know.'
+          runbook_url: docs/runbooks.md#directoriesdisagree
       - alert: RoutesOld
         expr: 'max by (instance) (mailproxy_problems{mailproxy_problem="consul_down"} or mailproxy_routing_view_age_seconds > 90)'
         for: 1m
@@ -123,11 +158,11 @@ groups:
           summary: 'Consul has lost routes, which only the running proxies still have.'
           runbook_url: docs/runbooks.md#routeslost
       - alert: RelayFails
-        expr: 'max (mailproxy_problems{mailproxy_problem="relay_fails"})'
+        expr: 'max (mailproxy_problems{mailproxy_problem=~"relay_fails|relay_fails_some"})'
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: 'The relay takes no mail for other domains.'
+          summary: 'The relay refuses mail for other domains.'
           runbook_url: docs/runbooks.md#relayfails
       - alert: MilterFails
         expr: 'max (mailproxy_problems{mailproxy_problem="milter_fails"})'
@@ -136,6 +171,20 @@ groups:
         annotations:
           summary: 'A milter does not answer, so mail is put off.'
           runbook_url: docs/runbooks.md#milterfails
+      - alert: MilterSkipped
+        expr: 'max (mailproxy_problems{mailproxy_problem="milter_skipped"})'
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: 'A milter does not answer, so mail passes without it.'
+          runbook_url: docs/runbooks.md#milterskipped
+      - alert: ServiceSlow
+        expr: 'max by (mailproxy_problem) (mailproxy_problems{mailproxy_problem=~"directory_slow|relay_slow|milter_slow"})'
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Logins or mail wait: {{ $labels.mailproxy_problem }}.'
+          runbook_url: docs/runbooks.md#serviceslow
       - alert: HeavySender
         expr: 'sum by (mailproxy_sender) (mailproxy_senders_recipients) >= scalar(min(mailproxy_senders_alarm > 0))'
         for: 0m
@@ -178,6 +227,13 @@ groups:
         annotations:
           summary: 'A thread of proxy {{ $labels.instance }} has no CPU time left.'
           runbook_url: docs/runbooks.md#proxybusy
+      - alert: ProxyTurnsAway
+        expr: 'max by (instance, mailproxy_problem) (mailproxy_problems{mailproxy_problem=~"proxy_full|spool_fails"})'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Proxy {{ $labels.instance }} turns connections or messages away: {{ $labels.mailproxy_problem }}.'
+          runbook_url: docs/runbooks.md#proxyturnsaway
       - alert: PasswordsGuessed
         expr: max(mailproxy_users_throttled) > 100
         for: 10m
@@ -192,3 +248,17 @@ groups:
         annotations:
           summary: 'Node {{ $labels.instance }} cannot write all lines of its log or its mail history.'
           runbook_url: docs/runbooks.md#logincomplete
+      - alert: NeedsCare
+        expr: 'max by (mailproxy_problem) (mailproxy_problems{mailproxy_problem=~"no_route|directory_warns|routing_warns|consul_rewound|users_refused|many_pins|proxy_warns|proxy_certificate"} or mailproxy_cluster_problems{mailproxy_problem=~"proxy_silent|proxy_lost_consul|settings_disagree|clock_off|job_stuck|job_failed|mail_misplaced|mail_set_aside|consul_rewound"})'
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'mailproxy status reports {{ $labels.mailproxy_problem }}.'
+          runbook_url: docs/runbooks.md#needscare
+      - alert: LeftOutOfService
+        expr: 'max by (mailproxy_problem, mailproxy_store) (mailproxy_problems{mailproxy_problem=~"store_offline|proxy_drained"})'
+        for: 20m
+        labels: { severity: warning }
+        annotations:
+          summary: 'For 20 minutes: {{ $labels.mailproxy_problem }} {{ $labels.mailproxy_store }}'
+          runbook_url: docs/runbooks.md#leftoutofservice

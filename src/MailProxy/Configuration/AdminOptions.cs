@@ -27,6 +27,14 @@ public sealed class AdminOptions
     public string ReadTokenFile { get; set; } = "";
 
     /// <summary>
+    /// File with the names, rights and hashed tokens of single operators, which 'mailproxy operators add' writes. It need not exist yet. Empty: none.
+    /// </summary>
+    public string OperatorsFile { get; set; } = "";
+
+    /// <summary>File in which this node keeps its audit. Empty: audit-NODE.jsonl beside the usual place of SetAsideFolder.</summary>
+    public string AuditFile { get; set; } = "";
+
+    /// <summary>
     /// File with an operator's Consul token. Operators' commands use it, also when this node runs them for the admin API or the console. Set it only on a node
     /// without public listeners. Empty: they use the node's own token.
     /// </summary>
@@ -123,6 +131,9 @@ public sealed class AdminOptions
         Check(
             ReadTokenFile.Length == 0 || TokenFile.Length > 0,
             $"{path}:TokenFile: name a file with a token. Without it, a client with the token in ReadTokenFile could change everything.");
+        Check(
+            OperatorsFile.Length == 0 || TokenFile.Length > 0,
+            $"{path}:TokenFile: name a file with a token. Without it, a client needs none of the tokens in OperatorsFile.");
         Check(LocateEvery == TimeSpan.Zero || IsOn, $"{path}:LocateEvery: only a node with an admin API searches. Set {path}:Port.");
         Check(ClientAuthorities is null || Certificate is not null,
             $"{path}:Certificate: client certificates are only used with TLS, so the admin API needs a certificate of its own.");

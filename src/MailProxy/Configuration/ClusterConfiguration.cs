@@ -36,6 +36,7 @@ internal static class ClusterConfiguration
             Homes = config.Homes,
             MasterSeparator = config.Authentication.MasterSeparator,
             Stores = config.Stores,
+            Watch = config.Watch,
             Own = new ProxyListing(config.Node.Name, null, null, 0, url),
             HttpAdmin = config.Http.Admin,
             LoadAdminAccess = patience => new AdminClientSettings(
@@ -44,39 +45,45 @@ internal static class ClusterConfiguration
                 admin.OperatorCertificate.Length == 0 ? null : PemFiles.LoadWithKey(admin.OperatorCertificate, admin.OperatorKey),
                 patience),
             HasSetAsideFolder = () => System.IO.Directory.Exists(SetAsideFolderOf(config, file)),
+            LoadProxySettings = () => new(
+                config.Node.HostName, null, config.Authentication.ClearText, config.Limits, config.Stores, CredentialFiles.Load(config.Stores), null, new()),
             LoadStoreReach = () => LoadStoreReach(config, file),
         };
     }
 
-    public static string SetAsideFolderOf(ProxyConfig config, string file)
-    {
-        if (config.Admin.SetAsideFolder.Length > 0)
-        {
-            return config.Admin.SetAsideFolder;
-        }
+    public static string SetAsideFolderOf(ProxyConfig config, string file) =>
+        config.Admin.SetAsideFolder.Length > 0 ? config.Admin.SetAsideFolder : Path.Join(StateFolderOf(config, file), "set-aside");
 
+    public static string AuditFileOf(ProxyConfig config, string file) => config.Admin.AuditFile.Length > 0
+        ? config.Admin.AuditFile
+        : Path.Join(StateFolderOf(config, file), $"audit-{Uri.EscapeDataString(config.Node.Name)}.jsonl");
+
+    public static StoreLogins LoginsOf(ProxyConfig config, StoreTlsIdentity tls) => new(
+        config.Stores, tls, store => CredentialFiles.MasterAccount(config.Stores, store),
+        () => config.Stores.TokenKeyFile is { Length: > 0 } key
+            ? new StoreTokenSigner(key, config.Stores.TokenIssuer, NullLogger.Instance, TimeProvider.System) : null,
+        config.Limits.StoreLogin, TimeProvider.System);
+
+    private static string StateFolderOf(ProxyConfig config, string file)
+    {
         var neighbour = Path.GetFullPath(config.Routing.LastGood.File is { Length: > 0 } routes ? routes : file);
 
         // Neither the service nor a container may write below /etc, and 'apt purge' deletes the configuration's folder.
-        var parent = neighbour.StartsWith("/etc/", StringComparison.Ordinal) ? "/var/lib/mailproxy" : Path.GetDirectoryName(neighbour);
-        return Path.Join(parent, "set-aside");
+        return neighbour.StartsWith("/etc/", StringComparison.Ordinal) ? "/var/lib/mailproxy" : Path.GetDirectoryName(neighbour)!;
     }
 
     private static StoreReach LoadStoreReach(ProxyConfig config, string file)
     {
-        var tls = CredentialFiles.Load(config.Stores.Tls);
-        var logins = new StoreLogins(
-            config.Stores, tls, () => CredentialFiles.MasterAccount(config.Stores),
-            () => config.Stores.TokenKeyFile is { Length: > 0 } key
-                ? new StoreTokenSigner(key, config.Stores.TokenIssuer, NullLogger.Instance, TimeProvider.System) : null,
-            config.Limits.StoreLogin, TimeProvider.System);
+        var tls = CredentialFiles.Load(config.Stores);
+        var logins = LoginsOf(config, tls);
         var secret = config.Admin.DoveadmPasswordFile;
         var copying = new CopyTools(
             DevBanner.IsOwnProgram ? [Environment.ProcessPath!] : [Environment.ProcessPath!, DevBanner.Library], Path.GetFullPath(file),
             logins.OpenReaderAsync);
-        var foreign = new ForeignStoreAccess(logins, secret.Length == 0 ? null : ReadSecret, ScriptCheck.ProblemOf);
+        var foreign = new ForeignStoreAccess(logins, secret.Length == 0 ? null : ReadSecret, new(ScriptCheck.ProblemOf, ScriptFolders.Rename));
         return new StoreReach(tls.ClientCertificate, tls.Authorities, copying, foreign)
         {
+            OwnTrust = tls.Own,
             Deleting = new(SetAsideFolderOf(config, file), config.Admin.NfsCacheTime),
         };
 

@@ -24,8 +24,7 @@ internal static class ConfigPaths
 
             if (property.PropertyType == typeof(string))
             {
-                if (property.CanWrite && property.GetValue(options) is string value
-                    && Suffixes.Any(suffix => property.Name.EndsWith(suffix, StringComparison.Ordinal)))
+                if (property.CanWrite && property.GetValue(options) is string value && NamesFile(property.Name))
                 {
                     property.SetValue(options, value.Length > 0 ? Credentials.Find(value) ?? Path.GetFullPath(value, folder) : EmptyValue(property));
                 }
@@ -46,6 +45,10 @@ internal static class ConfigPaths
             }
         }
     }
+
+    /// <param name="setting">The name or path of a setting whose value is a text.</param>
+    public static bool NamesFile(string setting, StringComparison comparison = StringComparison.Ordinal) =>
+        Suffixes.Any(suffix => setting.EndsWith(suffix, comparison));
 
     // Template tools write an empty string for "no file". If the option's type allows null, the empty string becomes null.
     private static string? EmptyValue(PropertyInfo property) =>

@@ -44,8 +44,9 @@ internal static class ConfigurationLoader
     /// Reads a configuration without validating it, for commands that need only a few settings. Validation would report missing files, although the command may
     /// be about to create them.
     /// </summary>
-    public static T LoadWithoutValidation<T>(string file, IReadOnlyList<string> overrides)
-        where T : class, INodeConfig, new() => Bind<T>(file, overrides, [], []).Config;
+    /// <param name="withEnvironment">False for the configuration of another machine.</param>
+    public static T LoadWithoutValidation<T>(string file, IReadOnlyList<string> overrides, bool withEnvironment = true)
+        where T : class, INodeConfig, new() => Bind<T>(file, overrides, [], [], withEnvironment).Config;
 
     /// <summary>Finds out from a file's sections whether it is the configuration of a proxy or of a store.</summary>
     /// <exception cref="InvalidConfigurationException">The file cannot be read.</exception>
@@ -57,7 +58,8 @@ internal static class ConfigurationLoader
         return read.Has(nameof(StoreConfig.Store)) ? typeof(StoreConfig) : typeof(ProxyConfig);
     }
 
-    private static (T Config, SettingOrigins Origins) Bind<T>(string file, IReadOnlyList<string> overrides, List<string> errors, List<string> warnings)
+    private static (T Config, SettingOrigins Origins) Bind<T>(
+        string file, IReadOnlyList<string> overrides, List<string> errors, List<string> warnings, bool withEnvironment = true)
         where T : class, INodeConfig, new()
     {
         var read = ConfigFile.Read(file);
@@ -65,8 +67,13 @@ internal static class ConfigurationLoader
         errors.AddRange(read.Errors);
         warnings.AddRange(read.Warning is { } warning ? [warning] : []);
         var values = ReadOverrides(overrides, errors);
-        var root = new ConfigurationBuilder().AddInMemoryCollection(read.Values).AddEnvironmentVariables(EnvironmentPrefix).AddInMemoryCollection(values)
-            .Build();
+        var sources = new ConfigurationBuilder().AddInMemoryCollection(read.Values);
+        if (withEnvironment)
+        {
+            sources.AddEnvironmentVariables(EnvironmentPrefix);
+        }
+
+        var root = sources.AddInMemoryCollection(values).Build();
         EnvironmentReferences.Expand(root, errors);
         new ConfigurationChecker(root, typeof(T), errors, warnings).Check();
         var config = new T();

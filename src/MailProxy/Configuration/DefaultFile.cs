@@ -13,6 +13,9 @@ internal sealed record DefaultFile(string? Path, string Looked)
     /// <summary>The path at which <c>mailproxy dev</c> writes its configuration, so that commands in the same folder find the development cluster.</summary>
     public static readonly string OfDev = System.IO.Path.Combine("mailproxy-dev", "proxy.json");
 
+    /// <summary>The same for <c>mailproxy dev --demo</c>.</summary>
+    public static readonly string OfDemo = System.IO.Path.Combine("mailproxy-demo", "proxy.json");
+
     /// <summary>True if the environment variable <see cref="Variable"/> names a file.</summary>
     public static bool IsNamed => !string.IsNullOrEmpty(Environment.GetEnvironmentVariable(Variable));
 
@@ -31,7 +34,7 @@ internal sealed record DefaultFile(string? Path, string Looked)
 
         var dev = System.IO.Path.GetFullPath(OfDev, folder);
         return new DefaultFile(
-            isThere(dev) ? dev : isThere(OfSystem) ? OfSystem : null,
+            new[] { dev, System.IO.Path.GetFullPath(OfDemo, folder), OfSystem }.FirstOrDefault(isThere),
             $"{Variable} is not set, and neither {dev} nor {OfSystem} is there (or you may not read it)");
     }
 

@@ -18,10 +18,10 @@ internal static class HomeReview
         : [];
 
     private static string? FirstOfSeveral(ProxyConfig config) =>
-        config.Routing is { Mode: RoutingMode.Static, Stores: [var first, _, ..] } ? first.Id : null;
+        config.Routing is { Mode: RoutingMode.Static, DefaultStore: "", Stores: [var first, _, ..] } ? first.Id : null;
 
     private static string GoTo(string first) =>
-        $"go to the first store, {first}. If the order of the stores changes, they see an empty mailbox. Give each user a home.";
+        $"go to the first store, {first}. If the order of the stores changes, they see an empty mailbox. Give each user a home, or set Routing:DefaultStore.";
 
     private static IEnumerable<string> FindUnknown(ProxyConfig config)
     {

@@ -5,6 +5,7 @@ using MailProxy.Proxy.History;
 using MailProxy.Proxy.Milter;
 using MailProxy.Proxy.Sessions;
 using MailProxy.Proxy.Submission;
+using MailProxy.Proxy.Traffic;
 
 namespace MailProxy.Configuration;
 
@@ -81,6 +82,9 @@ public sealed class ProxyConfig : INodeConfig
     /// <summary>Limits of time, size and number.</summary>
     public LimitOptions Limits { get; set; } = new();
 
+    /// <summary>What counts as a problem for 'mailproxy status', the console and the alerts, and when mail is put off that would bounce.</summary>
+    public WatchOptions Watch { get; set; } = new();
+
     /// <summary>Users' HTTP traffic, health checks and HAProxy's agent-check.</summary>
     [RestartOnly]
     public HttpOptions Http { get; set; } = new();
@@ -156,6 +160,11 @@ public sealed class ProxyConfig : INodeConfig
         errors.AddRange(Authentication.Validate(nameof(Authentication), Directory.Takes));
         errors.AddRange(Authentication.ValidateWith(nameof(Authentication), Tls, Directory));
         errors.AddRange(Directory.Validate(nameof(Directory)));
+        if (Directory.LacksStoreDomains() && Listeners.Exists(listener => listener.Protocol is MailProtocol.Mx or MailProtocol.Lmtp))
+        {
+            errors.Add($"{nameof(Directory)}:Store:Domains: name your mail domains, or all incoming mail for the stores' users would be refused.");
+        }
+
         errors.AddRange(Homes.Validate(nameof(Homes), Directory));
         errors.AddRange(Shared.Validate(nameof(Shared)));
         errors.AddRange(Routing.Validate(nameof(Routing), Directory.NamesServers));
@@ -185,6 +194,8 @@ public sealed class ProxyConfig : INodeConfig
         }
 
         errors.AddRange(Limits.Validate(nameof(Limits)));
+        errors.AddRange(SettingRanges.Validate(Watch, nameof(Watch)));
+        errors.AddRange(ComparedSettings.Validate(Watch));
         errors.AddRange(Http.Validate(nameof(Http)));
         if (Http.SignIn.IsOn && Stores.Login is StoreLoginMethod.Password or StoreLoginMethod.Bearer)
         {

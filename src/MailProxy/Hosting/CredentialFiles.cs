@@ -7,9 +7,10 @@ namespace MailProxy.Hosting;
 internal static class CredentialFiles
 {
     /// <exception cref="CertificateFileException">A certificate cannot be used.</exception>
-    public static StoreTlsIdentity Load(StoreTlsOptions options) => new(
-        options.Authorities.Length == 0 ? null : PemFiles.LoadCertificates(options.Authorities),
-        options.ClientCertificate.Length == 0 ? null : PemFiles.LoadWithKey(options.ClientCertificate, options.ClientKey));
+    public static StoreTlsIdentity Load(StoresOptions stores) => new(
+        stores.Tls.Authorities.Length == 0 ? null : PemFiles.LoadCertificates(stores.Tls.Authorities),
+        stores.Tls.ClientCertificate.Length == 0 ? null : PemFiles.LoadWithKey(stores.Tls.ClientCertificate, stores.Tls.ClientKey),
+        stores.Access.Where(one => one.Authorities.Length + one.CertificateName.Length > 0).ToDictionary(one => one.Store, TrustOf));
 
     /// <summary>Reads the trusted CAs and the account for a proxy's connections to relays.</summary>
     /// <exception cref="CertificateFileException">The CA certificates cannot be read.</exception>
@@ -22,6 +23,21 @@ internal static class CredentialFiles
     /// <exception cref="IOException">The password cannot be read.</exception>
     public static MasterAccount? MasterAccount(StoreLegOptions options) =>
         string.IsNullOrEmpty(options.MasterUser) ? null : Account(options.MasterUser, options.MasterPasswordFile!);
+
+    /// <summary>Reads the account that the proxy has at one store: the store's own, or else the common one.</summary>
+    /// <exception cref="IOException">The password cannot be read.</exception>
+    public static MasterAccount? MasterAccount(StoreLegOptions options, string store) =>
+        options.Access.Find(one => one.Store == store && one.MasterUser.Length > 0) is { } own
+            ? Account(own.MasterUser, own.MasterPasswordFile) : MasterAccount(options);
+
+    /// <summary>Reads the accounts of single stores. Returns null if there are none.</summary>
+    /// <exception cref="IOException">A password cannot be read.</exception>
+    public static Dictionary<string, MasterAccount>? OwnMasters(StoreLegOptions options)
+    {
+        var accounts = options.Access.Where(one => one.MasterUser.Length > 0)
+            .ToDictionary(one => one.Store, one => Account(one.MasterUser, one.MasterPasswordFile));
+        return accounts.Count == 0 ? null : accounts;
+    }
 
     /// <summary>
     /// Creates the HTTP client with which a store copies a user's mail from another store. The client uses the certificates in the section Moves, or else those
@@ -41,6 +57,10 @@ internal static class CredentialFiles
             string.IsNullOrEmpty(certificate) ? null : PemFiles.LoadWithKey(certificate, key!),
             string.IsNullOrEmpty(authorities) ? null : PemFiles.LoadCertificates(authorities));
     }
+
+    private static StoreTrust TrustOf(StoreAccessOptions store) => new(
+        store.Authorities.Length == 0 ? null : PemFiles.LoadCertificates(store.Authorities),
+        store.CertificateName.Length == 0 ? null : store.CertificateName);
 
     private static MasterAccount Account(string user, string passwordFile) => new(user, new Secret(Encoding.UTF8.GetBytes(PasswordFile.Read(passwordFile))));
 }

@@ -20,7 +20,7 @@ internal sealed class ProxyCertificates : IAsyncDisposable
         var consul = config.Routing.Mode == RoutingMode.Consul ? config.Consul : null;
         _acme = config.Acme.IsOn ? new AcmeRenewal(new AcmeNode(config.Node.Name, config.Node.HostName, config.Acme, consul), loggers, time) : null;
         Server = config.HasCertificates ? new ServerTlsFiles(config.Tls, _acme?.First, logger, time) : null;
-        Stores = new StoreTlsFiles(config.Stores.Tls, logger, time);
+        Stores = new StoreTlsFiles(config.Stores, logger, time);
         _ocsp = Server is null ? null : new OcspRefresh(Server.Tls, logger, time);
     }
 

@@ -1,5 +1,6 @@
 using MailProxy.Proxy.Accounts;
 using MailProxy.Proxy.History;
+using MailProxy.Proxy.Traffic;
 using MailProxy.Routing.Consul.Feeds;
 using MailProxy.Routing.Health;
 using MailProxy.Warmup;
@@ -17,9 +18,9 @@ internal sealed class ProxyCore
         Certificates = parts.Add(new ProxyCertificates(config, loggers, Logger, time), (_, stop) => StartTlsAndWarmupAsync(stop));
         Tokens = parts.Add(StoreTokenFile.Signer(config.Stores, Logger, time));
         Shared = parts.Add(RedisCounts.Create(config.Shared, loggers, time), (counts, _) => counts!.StartAsync());
-        Directory = parts.Add(
-            new SwitchingDirectory(UserDirectoryFactory.Create(config.Directory, loggers, time, Shared, config.Authentication.MasterSeparator), time),
-            (directory, stop) => directory.StartAsync(stop).AsTask());
+        var isAsked = config.Admin.IsOn || !string.IsNullOrEmpty(config.Http.Admin) || config.Telemetry.Collector.Length > 0;
+        Traffic = isAsked ? new TrafficTally(time) { LastLogins = config.Admin.IsOn ? new(time) : null } : null;
+        Directory = parts.Add(new SwitchingDirectory(CreateDirectory(config), time), (directory, stop) => directory.StartAsync(stop).AsTask());
         var relays = parts.Add(
             config.Relay.PoolService.Length == 0 ? null : new ConsulRelays(config.Relay.PoolService, config.Consul, loggers, time), pool => pool!.Start());
         Routing = parts.Add<IRoutingSource>(
@@ -55,6 +56,9 @@ internal sealed class ProxyCore
 
     public RedisCounts? Shared { get; }
 
+    /// <summary>Null if the node has neither an admin API nor metrics, so that nobody can ask for its problems.</summary>
+    public TrafficTally? Traffic { get; }
+
     public SwitchingDirectory Directory { get; }
 
     /// <summary>The directory as logins see it: locked users are refused.</summary>
@@ -79,6 +83,11 @@ internal sealed class ProxyCore
 
     public Task Warmup { get; private set; } = Task.CompletedTask;
 
+    public IDirectoryProvider CreateDirectory(ProxyConfig config) =>
+        UserDirectoryFactory.Create(
+            config.Directory, Loggers, Time, Shared, config.Authentication.MasterSeparator, Traffic,
+            (user, request, stop) => Proxy.TryAtStoreAsync(user, request, stop));
+
     private ProxyNode AddProxy(NodeParts parts, ConsulRelays? relays)
     {
         if (Config.Tls.TicketKeys is not null && Transport is not LinuxTransport)
@@ -91,6 +100,7 @@ internal sealed class ProxyCore
         var proxy = parts.Add(new ProxyNode(
             ProxyReload.SettingsOf(Config, Certificates, Tokens), Transport, Logins, Routing.Router, Logger, Time, Random.Shared,
             new SharedParts(limits, health, limits, relays)));
+        proxy.RecordTraffic(Traffic, History);
         if (AccessLog is not null)
         {
             proxy.RecordSessions(AccessLog.Add);

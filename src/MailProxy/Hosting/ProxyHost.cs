@@ -2,11 +2,12 @@ using MailProxy.Hosting.Api;
 using MailProxy.Hosting.Draining;
 using MailProxy.Hosting.Systemd;
 using MailProxy.Http;
+using MailProxy.Operations.Audit;
 using MailProxy.Operations.SingleProxy;
 using MailProxy.Proxy.Accounts;
 using MailProxy.Proxy.Sessions;
 using MailProxy.Routing.Consul.Registration;
-using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Builder;
 
 namespace MailProxy.Hosting;
 
@@ -35,10 +36,10 @@ internal sealed class ProxyHost : INode
         // The health checks and the admin API start first, so that they can tell why the node is not ready yet.
         _http = parts.Add(ProxyHttp.Create(_core, _state), (http, stop) => http.StartAsync(stop), isEarly: true);
         ProxyWatches.AddForAccounts(parts, _core, _http);
-        var watch = ProxyWatches.AddForTraffic(parts, _core, _state);
-        if (access is not null)
+        var audit = access is null ? null : CreateAudit(config, config.Admin.CommandFile ?? source?.File, time);
+        var watch = ProxyWatches.AddForTraffic(parts, _core, _state, access, audit);
+        if (access is not null && audit is not null)
         {
-            var audit = new AuditTrail(config.Node.Name, time);
             var running = new RunningParts(_core.Directory, _core.Routing);
             _commands = OperatorApi.ExtensionFor(config.Admin, source?.File, () => Running, running, access, audit, loggers, time);
             _admin = parts.Add(CreateAdmin(access, watch!, audit), (admin, stop) => admin.StartAsync(stop), isEarly: true);
@@ -141,6 +142,9 @@ internal sealed class ProxyHost : INode
 
     public ValueTask DisposeAsync() => _parts.DisposeAsync();
 
+    private static AuditTrail CreateAudit(ProxyConfig config, string? file, TimeProvider time) =>
+        new(config.Node.Name, time, file is null ? null : new AuditFile(ClusterConfiguration.AuditFileOf(config, file)));
+
     private AdminServer CreateAdmin(AdminAccess access, NodeWatch watch, AuditTrail audit)
     {
         var logger = _core.Loggers.CreateLogger(AdminServer.LogCategory);
@@ -148,8 +152,11 @@ internal sealed class ProxyHost : INode
         var endPoint = new IPEndPoint(IPAddress.Parse(_config.Admin.Address), _config.Admin.Port);
         return new AdminServer(endPoint, () => access.Token, access.Tls, Map, _core.Loggers, _commands);
 
-        void Map(IEndpointRouteBuilder routes)
+        void Map(WebApplication routes)
         {
+            new AuditEndpoints(audit, logger).Map(routes);
+            new LockEndpoints(watch.Node, logger).Map(routes);
+            new DirectoryEndpoints(watch.Node, logger).Map(routes);
             new AdminEndpoints(node, logger).Map(routes);
             new WatchEndpoints(watch, audit, logger).Map(routes);
         }
@@ -203,6 +210,7 @@ internal sealed class ProxyHost : INode
             consul.CompareReach(_config.Node.Name, _core.Proxy.Health, () => _state.IsServing, _core.Time);
             consul.Pins.BeforeRemoval(pins => StaleHomes.Forget(pins, consul, _core.Directory, _core.Proxy.Settings.Stores));
             consul.KeepLastGood(_config.Routing.LastGood);
+            consul.Locks.KeepIn(_config.Routing.LastGood.File is { Length: > 0 } routes ? $"{routes}.locks" : "");
             consul.KeepOnOneServer(
                 _config.Node.Name, _config.Routing.Servers, _config.Routing.LastGood, _core.Proxy.ServerProbe, _core.Proxy.UncountedUsersOf);
         }

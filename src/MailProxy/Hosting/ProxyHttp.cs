@@ -10,7 +10,7 @@ internal static class ProxyHttp
     {
         var reload = state.Reload;
         var stores = new StoreHttpClientSettings(
-            core.Certificates.Stores.Identity.SettingsFor,
+            address => core.Certificates.Stores.Identity.SettingsFor(StoreAt(core, address), address.Host),
             (store, user) => StoreTokenFile.Source(reload.Running.Stores, core.Tokens)(store, user))
         {
             Hold = () => reload.Running.Limits.Hold,
@@ -28,6 +28,13 @@ internal static class ProxyHttp
             Transport = core.HttpTransport,
         };
         return new HttpTier(core.Config.Http, users, state.Checks, () => new(AgentStateOf(state)), core.Loggers, core.Time);
+    }
+
+    private static string StoreAt(ProxyCore core, DnsEndPoint address)
+    {
+        bool IsThere(StoreCandidate server) => server.Address.Equals(address.Host.Trim('[', ']'), StringComparison.OrdinalIgnoreCase)
+            && server.Ports.GetValueOrDefault(StoreService.Http) == address.Port;
+        return core.Routing.Router.Stores.FirstOrDefault(store => store.Servers.Any(IsThere))?.Id ?? "";
     }
 
     private static AgentState AgentStateOf(ProxyState state) => state switch

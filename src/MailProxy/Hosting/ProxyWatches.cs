@@ -1,43 +1,55 @@
 using MailProxy.Http;
+using MailProxy.Operations.Audit;
 using MailProxy.Proxy.Accounts;
-using MailProxy.Proxy.Traffic;
 
 namespace MailProxy.Hosting;
 
 /// <summary>Builds the parts that watch a running proxy.</summary>
 internal static class ProxyWatches
 {
-    /// <summary>Adds the watches that end the sessions of locked and disabled users.</summary>
+    /// <summary>Adds the watches that end the sessions of locked and disabled users, and that notice vanished ones.</summary>
     public static void AddForAccounts(NodeParts parts, ProxyCore core, HttpTier http)
     {
         IEnumerable<string> HttpUsers() => http.Requests(null).Select(request => request.User!);
-        parts.Add(new LockWatch(core.Routing.Router, core.Proxy.Sessions, http.KickUser, core.Logger, core.Time));
+        parts.Add(new LockWatch(core.Routing.Router, core.Proxy.Sessions, http.KickUsers, core.Logger, core.Time));
         parts.Add(
             new AccountWatch(core.Proxy, core.Directory, HttpUsers, http.KickUser, core.Logger, core.Time),
             accounts => accounts.Start());
+        if (core.Config.Listeners.Exists(listener => listener.Protocol is MailProtocol.Mx or MailProtocol.Lmtp or MailProtocol.Submission))
+        {
+            parts.Add(core.Proxy.KnownUsers, known => _ = Task.Run(() => EarlierUsers.Recall(known, core.Directory, core.History, core.Time)));
+        }
     }
 
-    /// <summary>Returns null if the node has neither an admin API nor metrics, so that nobody can ask for its problems.</summary>
-    public static NodeWatch? AddForTraffic(NodeParts parts, ProxyCore core, ProxyState state)
+    /// <summary>Returns null if nobody can ask for the node's problems.</summary>
+    public static NodeWatch? AddForTraffic(NodeParts parts, ProxyCore core, ProxyState state, AdminAccess? access, AuditTrail? audit)
     {
-        var config = core.Config;
-        var isAsked = config.Admin.IsOn || !string.IsNullOrEmpty(config.Http.Admin) || config.Telemetry.Collector.Length > 0;
-        var traffic = isAsked ? new TrafficTally(core.Time) { LastLogins = config.Admin.IsOn ? new(core.Time) : null } : null;
-        core.Proxy.RecordTraffic(traffic, core.History is null ? null : core.History.Add);
-        if (traffic is null)
+        if (core.Traffic is not { } traffic)
         {
             return null;
         }
 
-        var node = new WatchedNode(config.Node.Name, core.Proxy, core.Directory, core.Routing, core.Time)
+        var settings = new SettingsReport(() => state.Reload.Running, access, core.Time);
+        var node = new WatchedNode(core.Config.Node.Name, core.Proxy, core.Directory, core.Routing, core.Time)
         {
             Traffic = traffic,
             History = core.History,
+            Audit = audit,
+            Settings = settings.Read,
             Checks = state.Checks,
             Dropped = () => DroppedLines(core),
             DirectoryOptions = () => state.Reload.Running.Directory,
         };
-        return parts.Add(new NodeWatch(node), watch => watch.Start());
+        return parts.Add(new NodeWatch(node), watch =>
+        {
+            watch.Start();
+
+            // So the first 'status' finds the digest of the users' file ready.
+            if (audit is not null)
+            {
+                _ = Task.Run(settings.Read);
+            }
+        });
     }
 
     private static IEnumerable<(string, long)> DroppedLines(ProxyCore core) =>

@@ -14,4 +14,17 @@ internal static class StartFailure
             $"mailproxy: {exception.Message}",
         _ => null,
     };
+
+    /// <summary>Runs a command and returns its exit code. An error that an operator can correct is printed, and gives 1.</summary>
+    public static async Task<int> GuardAsync(Func<Task<int>> command)
+    {
+        try
+        {
+            return await command();
+        }
+        catch (Exception exception) when (Explain(exception) is { } sentence)
+        {
+            return await CommandOutput.RefuseAsync(sentence);
+        }
+    }
 }

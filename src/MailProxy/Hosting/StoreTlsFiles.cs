@@ -1,7 +1,8 @@
 namespace MailProxy.Hosting;
 
 /// <summary>
-/// Loads the files named in <c>Stores:Tls</c>, and reloads them when they change. If a changed file is invalid, the previous certificates stay in use.
+/// Loads the files named in <c>Stores:Tls</c> and <c>Stores:Access</c>, and reloads them when they change.
+/// If a changed file is invalid, the previous certificates stay in use.
 /// </summary>
 internal sealed class StoreTlsFiles : IDisposable
 {
@@ -10,7 +11,7 @@ internal sealed class StoreTlsFiles : IDisposable
     private volatile FollowedFile<StoreTlsIdentity> _files;
 
     /// <exception cref="CertificateFileException">A file is invalid.</exception>
-    public StoreTlsFiles(StoreTlsOptions options, ILogger logger, TimeProvider time)
+    public StoreTlsFiles(StoresOptions options, ILogger logger, TimeProvider time)
     {
         (_logger, _time) = (logger, time);
         _files = Follow(options);
@@ -25,7 +26,7 @@ internal sealed class StoreTlsFiles : IDisposable
 
     /// <summary>Switches to the files that the new options name.</summary>
     /// <exception cref="CertificateFileException">A file is invalid. Nothing has changed.</exception>
-    public void Use(StoreTlsOptions next)
+    public void Use(StoresOptions next)
     {
         var before = _files;
         _files = Follow(next);
@@ -34,14 +35,16 @@ internal sealed class StoreTlsFiles : IDisposable
 
     public void Dispose() => _files.Dispose();
 
-    private FollowedFile<StoreTlsIdentity> Follow(StoreTlsOptions options) =>
-        new([.. new[] { options.Authorities, options.ClientCertificate, options.ClientKey }.Where(file => file.Length > 0)],
-            _ => Load(options), _logger, _time);
+    private FollowedFile<StoreTlsIdentity> Follow(StoresOptions options)
+    {
+        string[] files = [options.Tls.Authorities, options.Tls.ClientCertificate, options.Tls.ClientKey, .. options.Access.Select(one => one.Authorities)];
+        return new([.. files.Where(file => file.Length > 0).Distinct()], _ => Load(options), _logger, _time);
+    }
 
-    private StoreTlsIdentity Load(StoreTlsOptions options)
+    private StoreTlsIdentity Load(StoresOptions options)
     {
         var next = CredentialFiles.Load(options);
-        if (Identity.ClientCertificate is not null && RefusalOf(Identity, options) is null && RefusalOf(next, options) is { } refusal)
+        if (Identity.ClientCertificate is not null && RefusalOf(Identity, options.Tls) is null && RefusalOf(next, options.Tls) is { } refusal)
         {
             throw refusal;
         }

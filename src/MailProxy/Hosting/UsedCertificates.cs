@@ -12,6 +12,7 @@ internal static class UsedCertificates
         .. OfServer(tls),
         new("Stores:Tls:ClientCertificate", CertificateUse.Client, () => identity.ClientCertificate is { } own ? [own] : []),
         new("Stores:Tls:Authorities", CertificateUse.Authority, () => identity.Authorities ?? []),
+        new("Stores:Access:Authorities", CertificateUse.Authority, () => [.. identity.Own.Values.SelectMany(own => own.Authorities ?? [])]),
         new("Admin:Certificate", CertificateUse.Server, () => access?.Certificates ?? []),
     ];
 

@@ -49,7 +49,7 @@ internal static class ServerCommands
     // The JSON stands between single quotes in the shell script. No value can end these quotes, because the serializer writes a single quote as \u0027.
     private static string Json(string id, ImportedServer server, int weight) => JsonSerializer.Serialize(new
     {
-        Node = $"mail-{string.Concat(server.Host.Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '-'))}",
+        Node = Setup.Registering.NewServer.NodeNameOf(server.Host),
         Address = server.Host,
         Service = new { ID = id, Service = "mail-store", Address = server.Host, Weights = new { Passing = weight, Warning = weight }, server.Meta },
     });

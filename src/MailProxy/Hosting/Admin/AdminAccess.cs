@@ -9,6 +9,7 @@ internal sealed class AdminAccess : IDisposable
 {
     private readonly FollowedFile<AdminToken>? _token;
     private readonly FollowedFile<AdminToken>? _readToken;
+    private readonly FollowedFile<OperatorsFile>? _operators;
     private readonly ServerTlsFiles? _tls;
 
     /// <exception cref="CertificateFileException">A file cannot be used.</exception>
@@ -16,6 +17,7 @@ internal sealed class AdminAccess : IDisposable
     {
         _token = options.TokenFile.Length == 0 ? null : new FollowedFile<AdminToken>(options.TokenFile, AdminTokenFile.Load, logger, time);
         _readToken = options.ReadTokenFile.Length == 0 ? null : new FollowedFile<AdminToken>(options.ReadTokenFile, AdminTokenFile.Load, logger, time);
+        _operators = options.OperatorsFile.Length == 0 ? null : new FollowedFile<OperatorsFile>(options.OperatorsFile, OperatorsFile.Load, logger, time);
         _tls = options.ToTls() is { } tls ? new ServerTlsFiles(tls, logger, time) : null;
     }
 
@@ -25,11 +27,13 @@ internal sealed class AdminAccess : IDisposable
     /// <summary>The token of clients with read-only access; null if there is none.</summary>
     public AdminToken? ReadToken => _readToken?.Current;
 
+    public IReadOnlyList<NamedToken> Operators => _operators?.Current.Tokens ?? [];
+
     /// <summary>Gives the TLS options for each handshake; null if the admin API does not use TLS.</summary>
     public Func<SslServerAuthenticationOptions>? Tls => _tls is null ? null : Handshake;
 
     /// <summary>The reason why a changed token or certificate file was rejected; null if no file was rejected.</summary>
-    public string? Refusal => _token?.Refusal ?? _readToken?.Refusal ?? _tls?.Refusal;
+    public string? Refusal => _token?.Refusal ?? _readToken?.Refusal ?? _operators?.Current.Problem ?? _tls?.Refusal;
 
     public IEnumerable<X509Certificate2> Certificates => _tls?.Tls.Current.Certificates ?? [];
 
@@ -37,6 +41,7 @@ internal sealed class AdminAccess : IDisposable
     {
         _token?.Reload();
         _readToken?.Reload();
+        _operators?.Reload();
         _tls?.Reload();
     }
 
@@ -44,6 +49,7 @@ internal sealed class AdminAccess : IDisposable
     {
         _token?.Dispose();
         _readToken?.Dispose();
+        _operators?.Dispose();
         _tls?.Dispose();
     }
 

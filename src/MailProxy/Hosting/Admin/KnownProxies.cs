@@ -49,7 +49,7 @@ internal sealed class KnownProxies : IAsyncDisposable
     {
         try
         {
-            if (await _consul.ProxiesAsync(_stop.Token) is { Count: > 0 } all)
+            if (await _consul.Proxies.ListAsync(_stop.Token) is { Count: > 0 } all)
             {
                 _all = all;
             }

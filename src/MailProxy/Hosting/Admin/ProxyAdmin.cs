@@ -4,6 +4,7 @@ using MailProxy.Http;
 using MailProxy.Operations.SingleProxy;
 using MailProxy.Proxy.SessionList;
 using MailProxy.Proxy.Traffic;
+using MailProxy.Routing.Rules;
 
 namespace MailProxy.Hosting.Admin;
 
@@ -75,7 +76,8 @@ internal sealed class ProxyAdmin(
         return user with
         {
             Last = [.. lastLogins.Of(user.Name).Select(login => new AdminLogin(login.Time, login.Protocol, login.Client))],
-            Locked = core.Routing.Router.Locks.GetValueOrDefault(user.Name.ToLowerInvariant()),
+            Locked = LockNames.NoteOf(core.Routing.Router.Locks, user.Name),
+            LockName = LockNames.Find(core.Routing.Router.Locks, user.Name),
         };
     }
 

@@ -49,7 +49,7 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
         var refused = proxy.RefusedLogins.Of(login => login.Name.Length > 0 ? IsTheirs(login) : places.Contains(ClientNetwork.Of(login.Client)), MostRefused);
         var by = ProtocolOf(protocol ?? (refused.Count > 0 ? refused[0].Protocol : "imap"));
         var route = user is null ? null : proxy.RouteOf(user, by);
-        if (account.State == Untold && route?.Rules.Any(rule => rule is { Rule: RouteReason.Pin, Decides: true }) == false)
+        if (account.State == Untold && user?.IsOfStore != true && route?.Rules.Any(rule => rule is { Rule: RouteReason.Pin, Decides: true }) == false)
         {
             // The user's store is not known: the directory may name another store when the user logs in.
             route = null;
@@ -86,6 +86,8 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
         Code = login.Cause switch
         {
             FailureCause.NotAllowed => AdminCodes.NotAllowed,
+            FailureCause.UnknownUser => AdminCodes.UnknownUser,
+            FailureCause.Disabled => AdminCodes.Disabled,
             FailureCause.StoreCertificate => AdminCodes.StoreCertificate,
             _ => AdminCodes.Other,
         },

@@ -1,3 +1,4 @@
+using MailProxy.Operations.Audit;
 using MailProxy.Operations.Parameters;
 
 namespace MailProxy.Hosting.Api;
@@ -15,14 +16,18 @@ internal sealed class AuditLog(IRouter router, IDirectoryProvider directory, Aud
         var subject = operation.Parameters is [{ Rules: ArgumentAttribute } first, ..] ? first.ValueIn(request) as string : null;
         return (operation.Command.Split(' ')[0], subject) switch
         {
-            _ when request is Operations.Users.LockRequest or Operations.OldCopies.OldCopyRequest => null,
+            _ when request is Operations.Locks.LockRequest or Operations.OldCopies.OldCopyRequest => null,
             ("user", { } user) => await StoreOfAsync(user),
             ("stores", { } store) => router.Stores.FirstOrDefault(known => known.Id == store)?.State.ToString().ToLowerInvariant(),
             _ => null,
         };
     }
 
-    public async Task WriteAsync(Operation operation, Request request, ApiCaller caller, string? before, int exit)
+    /// <summary>Notes the start of a job, which may outlive this node.</summary>
+    public Task BeginAsync(Operation operation, Request request, ApiCaller caller) =>
+        trail.AddAsync(caller.Name, caller.Address, operation.WordsOf(request), AuditResult.Begun);
+
+    public async Task WriteAsync(Operation operation, Request request, ApiCaller caller, string? before, int exit, string result)
     {
         var after = await LookAsync(operation, request);
         for (var waited = TimeSpan.Zero; exit == 0 && before is not null && after == before && waited < Patience; waited += Pause)
@@ -38,7 +43,7 @@ internal sealed class AuditLog(IRouter router, IDirectoryProvider directory, Aud
         // Each proxy that was searched has a line of its own.
         if (operation.Effect != Effect.ShowsMail)
         {
-            trail.Add(caller.Name, caller.Address, operation.WordsOf(request), (exit == 0 ? "done" : "failed") + (before == after ? "" : $", from {before} to {after}"));
+            await trail.AddAsync(caller.Name, caller.Address, operation.WordsOf(request), result + (before == after ? "" : $", from {before} to {after}"));
         }
     }
 

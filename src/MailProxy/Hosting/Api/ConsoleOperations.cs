@@ -8,9 +8,14 @@ internal sealed class ConsoleOperations(NodeOperations operations, ConsoleSignIn
 {
     public Task<Answer> RunAsync(Request request, ClaimsPrincipal who, Action<Answer> report, CancellationToken cancellationToken)
     {
-        var refusal = signIn.RoleOf(who) is { } role
-            ? request.Problem() ?? NodeOperations.Refusal(request, role) : "Your sign-in has ended. Load the page again to sign in.";
-        var caller = new ApiCaller($"{who.Identity?.Name} (web console)", ConsoleSignIn.AddressOf(who), report, new EventWriter(line => report(new Note(line))));
+        var role = signIn.RoleOf(who);
+        var refusal = role is null
+            ? "Your sign-in has ended. Load the page again to sign in."
+            : request.Problem() ?? NodeOperations.Refusal(request, role.Value);
+        var caller = new ApiCaller(ConsoleSignIn.NameOf(who), ConsoleSignIn.AddressOf(who), report, new EventWriter(line => report(new Note(line))))
+        {
+            Role = role ?? AdminRole.Reader,
+        };
         return refusal is null ? operations.RunAsync(request, caller, cancellationToken) : Task.FromException<Answer>(new OperationException(refusal));
     }
 }

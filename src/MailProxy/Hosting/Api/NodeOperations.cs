@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using MailProxy.Operations.Audit;
 using MailProxy.Operations.Jobs;
+using MailProxy.Operations.Status;
 
 namespace MailProxy.Hosting.Api;
 
@@ -12,15 +14,19 @@ namespace MailProxy.Hosting.Api;
 [SuppressMessage("Reliability", "CA1001", Justification = "A token source without a timer has nothing to dispose, and a late command still reads its token.")]
 internal sealed class NodeOperations(string file, Func<ProxyConfig> running, RunningParts parts, AuditLog audit, TimeProvider time)
 {
+    // A short change goes on when its client leaves, for example to another page of the console. Half a lock is worse than a whole one.
+    private static readonly TimeSpan ChangeGrace = TimeSpan.FromSeconds(15);
+
     private readonly ConcurrentDictionary<Task, bool> _running = new();
     private readonly CancellationTokenSource _finish = new();
     private readonly CancellationTokenSource _stop = new();
     private Operations.Stores.KnownRooms? _rooms;
+    private ClusterProblems? _problems;
 
     /// <summary>Returns the reason why a client with this role may not ask for this, or null.</summary>
     public static string? Refusal(Request request, AdminRole role) =>
         OperationTable.For(request) is var operation && role == AdminRole.Reader && operation.IsAudited(request)
-            ? $"this token may only look, and '{operation.Command}' {(operation.Effect == Effect.ShowsMail ? "shows who writes to whom" : "changes something")}: use the one in Admin:TokenFile" : null;
+            ? $"this token may only look, and '{operation.Command}' {(operation.Effect == Effect.ShowsMail ? "shows who writes to whom" : "changes something")}: use the one in Admin:TokenFile, or your own with the right to change" : null;
 
     /// <summary>Runs an operation that <see cref="Refusal"/> has allowed.</summary>
     /// <param name="hangUp">Cancelled when the client has disconnected. An operation that is no job then ends as after Ctrl-C.</param>
@@ -35,10 +41,11 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
         return result.Task;
     }
 
-    /// <summary>Begins to take up dead nodes' jobs, to delete ended set-aside files, to search for mail, and to offer the stores' room.</summary>
+    /// <summary>Begins to take up dead nodes' jobs, to delete ended set-aside files, to search for mail, and to offer the cluster's metrics.</summary>
     public void Start(ILogger logger)
     {
         _rooms = new(() => Open(TextWriter.Null), time);
+        _problems = new(() => Open(TextWriter.Null), time, _finish.Token);
         _running[Task.Run(() => new JobWatch(() => Open(TextWriter.Null), logger, time).RunAsync(_finish.Token))] = true;
         _running[Task.Run(() => new Operations.OldCopies.SetAsideWatch(Open, logger, time).RunAsync(_finish.Token))] = true;
         var searches = new Operations.Locating.SearchWatch(Open, () => (running().Admin.LocateEvery, running().Admin.LocateRate), logger, time);
@@ -52,6 +59,7 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
     public async Task EndAsync(TimeSpan limit)
     {
         _rooms?.Dispose();
+        _problems?.Dispose();
         await _finish.CancelAsync();
         try
         {
@@ -67,36 +75,51 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
     private async Task RunAndAuditAsync(Operation operation, Request request, ApiCaller caller, TaskCompletionSource<Answer> result, CancellationToken hangUp)
     {
         var (isAudited, before, exit) = (operation.IsAudited(request), (string?)null, 1);
+        Answer? last = null;
+        var reporting = caller with { Report = report => caller.Report(last = report) };
+
+        // When the node stops, a running "user move" is allowed to finish, because it takes only seconds. Other commands are told at once to start no new work.
+        var ending = operation.Interruption == Interruption.StopsMove ? _stop.Token : _finish.Token;
+        using var left = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        var isShortChange = isAudited && operation is { Effect: Effect.Changes, IsJob: false };
+        using var leaving = hangUp.Register(() => left.CancelAfter(isShortChange ? ChangeGrace : TimeSpan.Zero));
+        bool IsInterrupted() => ending.IsCancellationRequested || (left.IsCancellationRequested && !operation.IsJob);
+        string told;
         try
         {
             before = isAudited ? await audit.LookAsync(operation, request) : null;
-            var answer = await CallAsync(operation, request, caller, hangUp);
-            exit = answer.ExitCode;
+            if (isAudited && operation.IsJob)
+            {
+                await audit.BeginAsync(operation, request, caller);
+            }
+
+            var answer = await CallAsync(operation, request, reporting, ending, left.Token);
+            (exit, told) = (answer.ExitCode, isAudited ? AuditResult.Of(answer, last, IsInterrupted()) : "");
             result.SetResult(answer);
         }
         catch (Exception exception)
         {
             var failure = exception as OperationException ?? new OperationException(exception.Message, exception);
-            exit = failure.ExitCode;
+            (exit, told) = (failure.ExitCode, AuditResult.Of(failure, IsInterrupted()));
             result.SetException(failure);
         }
 
         if (isAudited)
         {
-            await audit.WriteAsync(operation, request, caller, before, exit);
+            await audit.WriteAsync(operation, request, caller, before, exit, told);
         }
     }
 
-    private async Task<Answer> CallAsync(Operation operation, Request request, ApiCaller caller, CancellationToken hangUp)
+    private async Task<Answer> CallAsync(Operation operation, Request request, ApiCaller caller, CancellationToken ending, CancellationToken hangUp)
     {
-        // When the node stops, a running "user move" is allowed to finish, because it takes only seconds. Other commands are told at once to start no new work.
-        var ending = operation.Interruption == Interruption.StopsMove ? _stop.Token : _finish.Token;
         using var either = CancellationTokenSource.CreateLinkedTokenSource(hangUp, ending);
         await using var cluster = Open(caller.Notes);
         var call = new OperationCall
         {
             Operator = caller.Name,
             Cluster = cluster,
+            Zone = caller.Zone,
+            IsReader = caller.Role == AdminRole.Reader,
             Report = caller.Report,
             Notes = caller.Notes,
             Remarks = caller.Remarks,
@@ -118,6 +141,10 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
 /// <param name="Name">For the audit line, and for the locks and records of moves.</param>
 internal sealed record ApiCaller(string Name, IPAddress? Address, Action<Answer> Report, TextWriter Notes)
 {
+    public required AdminRole Role { get; init; }
+
+    public TimeZoneInfo Zone { get; init; } = TimeZoneInfo.Local;
+
     public TextWriter? Remarks { get; init; }
 
     /// <summary>The line with the password for <c>user test</c>.</summary>

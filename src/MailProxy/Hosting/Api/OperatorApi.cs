@@ -1,4 +1,7 @@
+using MailProxy.Operations.Audit;
+using MailProxy.Operations.Mail;
 using MailProxy.Operations.Moving;
+using MailProxy.Operations.SingleProxy;
 using MailProxy.WebConsole;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -17,9 +20,6 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
 {
     public const string Root = "/api/v1";
 
-    // Only "mailproxy --api" sends the operator's name. Other clients get a generic name in the audit log.
-    private const string Nameless = "an HTTP client";
-
     /// <summary>Returns null if the node has no configuration file. The operations need one.</summary>
     /// <param name="file">The node's own configuration file.</param>
     /// <param name="running">Returns the configuration with which the node runs.</param>
@@ -35,7 +35,7 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
 
         var audit = new AuditLog(parts.Routing.Router, parts.Directory, trail, loggers.CreateLogger("MailProxy.Admin"));
         var operations = new NodeOperations(named, running, parts, audit, time);
-        var signIn = new ConsoleSignIn(() => access.Token, () => access.ReadToken, time);
+        var signIn = new ConsoleSignIn(() => access.Token, () => access.ReadToken, time) { Operators = () => access.Operators };
         return new AdminExtension(
             () => access.ReadToken, options.IsOpen, signIn,
             services =>
@@ -78,6 +78,10 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
         return context.Response.WriteAsJsonAsync(
             new AdminProblem(status, ReasonPhrases.GetReasonPhrase(status), detail, exitCode), (JsonSerializerOptions?)null, AdminProblem.ContentType);
     }
+
+    // Only "mailproxy --api" sends the operator's name.
+    private static string NameOf(HttpContext context, string? claimed) =>
+        AuditEndpoints.ProvenName(context) ?? (string.IsNullOrEmpty(claimed) ? AuditEndpoints.Nameless : NamedToken.Claimed(claimed));
 
     private async Task RunCommandAsync(HttpContext context)
     {
@@ -135,9 +139,10 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
             : EventStream.SendAsync(context, isJson, (output, errors) =>
             {
                 var printer = printerFor(output, errors);
-                var name = string.IsNullOrEmpty(sent.Operator) ? Nameless : sent.Operator;
-                var caller = new ApiCaller(name, context.Connection.RemoteIpAddress, printer.Print, errors)
+                var caller = new ApiCaller(NameOf(context, sent.Operator), context.Connection.RemoteIpAddress, printer.Print, errors)
                 {
+                    Role = context.Role(),
+                    Zone = sent.Zones?.Select(OperatorZone.Find).FirstOrDefault(zone => zone is not null) ?? TimeZoneInfo.Local,
                     Remarks = printer.Remarks,
                     Input = sent.Input ?? "",
                 };
@@ -156,7 +161,10 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
         Answer answer;
         try
         {
-            var caller = new ApiCaller(Nameless, context.Connection.RemoteIpAddress, report => last = report, TextWriter.Null);
+            var caller = new ApiCaller(NameOf(context, null), context.Connection.RemoteIpAddress, report => last = report, TextWriter.Null)
+            {
+                Role = context.Role(),
+            };
             answer = await run(request, caller, context.RequestAborted);
         }
         catch (OperationException exception)
@@ -170,7 +178,7 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
         var told = answer is Ended ? last ?? answer : answer;
         if (told is MoveAnswer { Value: MoveProblem } || (answer.ExitCode != 0 && operation.IsAudited(request) && operation.Effect != Effect.ShowsMail))
         {
-            var detail = told is MoveAnswer { Value: MoveProblem failed } ? failed.Error : operation.JsonOf(told) ?? "";
+            var detail = told is MoveAnswer { Value: MoveProblem failed } ? failed.Error : answer.Unreached ?? operation.JsonOf(told) ?? "";
             await RefuseAsync(context, StatusCodes.Status409Conflict, detail, answer.ExitCode);
             return;
         }

@@ -17,8 +17,10 @@ internal sealed class ProxyReload(
         CredentialFiles.MasterAccount(config.Stores), config.Relay, tokens)
     {
         Mechanisms = config.Authentication.ToMechanisms(config.Directory.Takes),
+        OwnMasters = CredentialFiles.OwnMasters(config.Stores),
         Submission = config.Submission,
         Milter = config.Milter,
+        Watch = config.Watch,
         RelayAccess = CredentialFiles.Load(config.Relay),
         CertificateName = config.Authentication.CertificateName,
         ImapCapabilities = config.Authentication.ImapCapabilities,
@@ -45,23 +47,23 @@ internal sealed class ProxyReload(
             parts.Certificates.Server?.Use(next.Tls);
         }
 
-        if (IsIn("Stores:Tls", changed))
+        if (IsIn("Stores:Tls", changed) || IsIn("Stores:Access", changed))
         {
-            parts.Certificates.Stores.Use(next.Stores.Tls);
+            parts.Certificates.Stores.Use(next.Stores);
         }
 
         var directoryTrust = DirectoryTrust.DigestOf(next.Directory);
         if (IsIn("Directory", changed) || directoryTrust != _directoryTrust
             || changed.Contains($"{nameof(next.Authentication)}:{nameof(next.Authentication.MasterSeparator)}"))
         {
-            var directory = UserDirectoryFactory.Create(next.Directory, parts.Loggers, parts.Time, parts.Shared, next.Authentication.MasterSeparator);
+            var directory = parts.CreateDirectory(next);
             await directory.StartAsync(CancellationToken.None);
             parts.Directory.Switch(directory);
             _directoryTrust = directoryTrust;
         }
 
         parts.Proxy.Use(settings);
-        if (IsIn("Routing:Stores", changed))
+        if (IsIn("Routing:Stores", changed) || IsIn("Routing:DefaultStore", changed))
         {
             (parts.Routing as StaticRouting)?.Use(next.Routing);
         }

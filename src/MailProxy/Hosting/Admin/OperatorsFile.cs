@@ -1,0 +1,58 @@
+namespace MailProxy.Hosting.Admin;
+
+/// <summary>The content of <c>Admin:OperatorsFile</c>. A line has a name, a right, and the SHA-256 of a token.</summary>
+/// <param name="Problem">A sentence about the first wrong line, or null. The other lines count, so that a mistake cannot undo a revocation.</param>
+internal sealed record OperatorsFile(IReadOnlyList<NamedToken> Tokens, string? Problem)
+{
+    private const string Change = "change";
+    private const string Read = "read";
+
+    public static string RightOf(NamedToken named) => named.Role == AdminRole.Operator ? Change : Read;
+
+    public static string LineOf(NamedToken named) => $"{named.Name} {RightOf(named)} {named.Token.Digest}";
+
+    /// <summary>Returns true if a line is that of this operator, even if the rest of it is wrong.</summary>
+    public static bool IsLineOf(string name, string line) => WordsOf(line) is [var first, ..] && first.Equals(name, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>A file that is missing or cannot be read lets nobody in.</summary>
+    public static OperatorsFile Load(string path)
+    {
+        try
+        {
+            return Parse(File.ReadAllLines(path), path);
+        }
+        catch (FileNotFoundException)
+        {
+            return new([], null);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return new([], $"'{path}' cannot be read: {exception.Message}");
+        }
+    }
+
+    private static OperatorsFile Parse(string[] lines, string path)
+    {
+        var tokens = new List<NamedToken>();
+        string? problem = null;
+        foreach (var (index, words) in lines.Select(WordsOf).Index().Where(line => line.Item.Length > 0))
+        {
+            if (words is not [var name, Change or Read, var digest] || NamedToken.NameProblem(name) is not null || AdminToken.OfDigest(digest) is not { } token)
+            {
+                problem ??= $"line {index + 1} of '{path}' is not used: it needs a name, {Change} or {Read}, and a token's SHA-256.";
+            }
+            else if (tokens.Exists(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase) || other.Token.Digest == token.Digest))
+            {
+                problem ??= $"line {index + 1} of '{path}' is not used: an earlier line has the same name or token.";
+            }
+            else
+            {
+                tokens.Add(new(name, words[1] == Change ? AdminRole.Operator : AdminRole.Reader, token));
+            }
+        }
+
+        return new(tokens, problem);
+    }
+
+    private static string[] WordsOf(string line) => line.Split('#')[0].Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+}
