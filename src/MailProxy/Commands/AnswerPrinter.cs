@@ -31,9 +31,9 @@ internal sealed class AnswerPrinter(Operation operation, bool isJson, TextWriter
         {
             var answer = await running;
             Print(answer);
-            foreach (var (node, problem) in answer.Silent)
+            foreach (var gap in answer.Gaps(isChange: operation.Effect == Effect.Changes))
             {
-                await errors.WriteLineAsync($"{node} does not answer, so this list is incomplete: {problem}");
+                await errors.WriteLineAsync(gap);
             }
 
             return answer.ExitCode;

@@ -50,10 +50,10 @@ internal static class ImportCommand
             }
         });
         arguments.AddTo(command);
-        command.SetAction((parsed, stop) => UsersFileArguments.RunAsync(() =>
+        string? WordsOf(ParseResult parsed) => parsed.GetValue(dryRun) ? null : $"import {name} {parsed.GetRequiredValue(source).FullName}";
+        command.SetAction((parsed, stop) => arguments.ChangeAsync(parsed, WordsOf(parsed), (file, config) =>
         {
-            var config = arguments.Configuration(parsed);
-            var import = new UsersImport(arguments.File(parsed, config), read, hasPasswords && !parsed.GetValue(homes))
+            var import = new UsersImport(file, read, hasPasswords && !parsed.GetValue(homes))
             {
                 IsDryRun = parsed.GetValue(dryRun),
                 Replaces = parsed.GetValue(replace),

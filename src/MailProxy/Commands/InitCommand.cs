@@ -18,20 +18,15 @@ internal static class InitCommand
         questions.AddTo(command);
         command.Options.Add(folder);
         command.Options.Add(replace);
-        command.SetAction(async (parsed, stop) =>
+        command.Subcommands.Add(InitClusterCommands.CreateCluster());
+        command.Subcommands.Add(InitClusterCommands.CreateConsul());
+        command.SetAction((parsed, stop) => StartFailure.GuardAsync(async () =>
         {
-            try
-            {
-                var files = new SetupFolder(Path.GetFullPath(parsed.GetRequiredValue(folder)), parsed.GetValue(replace));
-                files.RequireFree();
-                await new FirstSetup(questions.Ask(parsed), files).RunAsync(stop);
-                return 0;
-            }
-            catch (Exception exception) when (StartFailure.Explain(exception) is { } sentence)
-            {
-                return await CommandOutput.RefuseAsync(sentence);
-            }
-        });
+            var files = new SetupFolder(Path.GetFullPath(parsed.GetRequiredValue(folder)), parsed.GetValue(replace));
+            files.RequireFree();
+            await new FirstSetup(questions.Ask(parsed), files).RunAsync(stop);
+            return 0;
+        }));
         return command;
     }
 }

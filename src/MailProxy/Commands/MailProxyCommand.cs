@@ -10,7 +10,7 @@ internal static class MailProxyCommand
         var remote = new RemoteOptions();
 
         // The parser would read a file for "--to @example.org".
-        var hasDomain = args.Zip(args.Skip(1)).Any(pair => pair is ("--to" or "--from", ['@', ..]));
+        var hasDomain = args.Zip(args.Skip(1)).Any(pair => pair is ("--to" or "--from" or "--reason" or "lock" or "unlock", ['@', ..]));
         var parsed = Create(remote).Parse(args, hasDomain ? new ParserConfiguration { ResponseFileTokenReplacer = null } : null);
         var (command, url) = (RemoteCommands.Find(parsed), parsed.Errors.Count == 0 ? remote.Url(parsed) : null);
         if (url is null && (parsed.Errors.Count > 0 || command is null || parsed.Action != command.Action))
@@ -51,10 +51,15 @@ internal static class MailProxyCommand
             CheckCommand.Create(),
             ImportCommand.Create(),
             new Command("user", "Commands about one user, for example why the user cannot log in.") { UserAddCommand.Create(), UserPasswordCommand.Create() },
+            OperatorsCommand.Create(),
+            new Command("directory", "Commands about the directory of users."),
             new Command("routes", "Commands for a Consul that has lost its data."),
             new Command("domain", "Commands about all users of a domain."),
         };
         OperationCommand.AddAll(root);
+        var stores = root.Subcommands.Single(command => command.Name == "stores");
+        stores.Subcommands.Add(StoresCommands.CreateAdd());
+        stores.Subcommands.Add(StoresCommands.CreateRemove());
         remote.AddTo(root);
         return root;
     }

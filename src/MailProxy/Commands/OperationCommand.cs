@@ -118,6 +118,6 @@ internal sealed class OperationCommand : Command
             Stop = interrupts.First,
             Abandon = interrupts.Second,
         };
-        return await printer.EndAsync(Operation.RunAsync(call, request));
+        return await printer.EndAsync(TerminalAudit.RunAsync(Operation, request, call));
     }
 }

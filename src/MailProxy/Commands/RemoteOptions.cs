@@ -1,3 +1,5 @@
+using MailProxy.Operations.Mail;
+
 namespace MailProxy.Commands;
 
 /// <summary>
@@ -80,7 +82,8 @@ internal sealed class RemoteOptions
                 authorities is null ? null : PemFiles.LoadCertificates(authorities),
                 certificate is null ? null : PemFiles.LoadWithKey(certificate, FileOf(parsed, _key, KeyVariable) ?? certificate),
                 Patience));
-            var command = new AdminCommand(WithoutOwn(args), input, OperationCommand.Operator);
+            var command = new AdminCommand(
+                WithoutOwn(args), input, OperationCommand.Operator, OperatorZone.NamesOf(TimeZoneInfo.Local, DateTimeOffset.UtcNow));
             return await client.RunAsync(url, command, output, errors, failure, CancellationToken.None);
         }
         catch (CertificateFileException exception)

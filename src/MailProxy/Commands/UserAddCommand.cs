@@ -17,9 +17,9 @@ internal static class UserAddCommand
         var command = new Command("add", "Add a user to the users' file. Asks for the password (or reads a line of standard input).") { name, home, domain };
         arguments.AddTo(command);
         home.Validators.Add(CommandChecks.StoreIdCheck("--home"));
-        command.SetAction((parsed, stop) => UsersFileArguments.RunAsync(() =>
-            AddAsync(arguments.File(parsed, arguments.Configuration(parsed)), parsed.GetRequiredValue(name), parsed.GetValue(home), parsed.GetValue(domain),
-                stop)));
+        command.SetAction((parsed, stop) => arguments.ChangeAsync(
+            parsed, $"user add {parsed.GetRequiredValue(name)}",
+            (file, _) => AddAsync(file, parsed.GetRequiredValue(name), parsed.GetValue(home), parsed.GetValue(domain), stop)));
         return command;
     }
 

@@ -11,8 +11,8 @@ internal static class UserPasswordCommand
         var arguments = new UsersFileArguments();
         var command = new Command("password", "Change a user's password in the users' file. Asks for it (or reads a line of standard input).") { name };
         arguments.AddTo(command);
-        command.SetAction((parsed, stop) => UsersFileArguments.RunAsync(() =>
-            ChangeAsync(arguments.File(parsed, arguments.Configuration(parsed)), parsed.GetRequiredValue(name), stop)));
+        command.SetAction((parsed, stop) => arguments.ChangeAsync(
+            parsed, $"user password {parsed.GetRequiredValue(name)}", (file, _) => ChangeAsync(file, parsed.GetRequiredValue(name), stop)));
         return command;
     }
 

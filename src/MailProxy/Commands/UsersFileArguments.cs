@@ -26,6 +26,20 @@ internal sealed class UsersFileArguments
         ? new UsersFile(named.FullName, config?.Directory.File.DefaultDomain ?? "", config?.Directory.RecipientDelimiter)
         : UsersFile.Of(config!, _config.File(parsed));
 
+    /// <summary>Runs a change of the users' file, and gives the audit a line if it succeeds.</summary>
+    /// <param name="command">The words for the audit. Null if nothing is changed.</param>
+    public Task<int> ChangeAsync(ParseResult parsed, string? command, Func<UsersFile, ProxyConfig?, Task<int>> change) => RunAsync(async () =>
+    {
+        var config = Configuration(parsed);
+        var exit = await change(File(parsed, config), config);
+        if (exit == 0 && command is not null)
+        {
+            await TerminalAudit.NoteAsync(config, _config.File(parsed), command);
+        }
+
+        return exit;
+    });
+
     /// <summary>Runs a command and returns its exit code. Errors in files are printed as one sentence.</summary>
     public static async Task<int> RunAsync(Func<Task<int>> work)
     {

@@ -2,10 +2,11 @@ namespace MailProxy.Setup;
 
 /// <summary>What an operator has told <c>mailproxy init</c>.</summary>
 /// <param name="HostName">The name to which mail programs connect.</param>
-/// <param name="Users"><c>file</c>, or the URL of an auth_http service.</param>
+/// <param name="Users"><c>store</c>, <c>file</c>, or the URL of an auth_http service.</param>
 /// <param name="Certificate"><c>self-signed</c>, <c>acme</c>, or the path of a PEM file.</param>
 internal sealed record InitAnswers(string HostName, StoreKind Store, string StoreAddress, string Users, string Certificate)
 {
+    public const string StoresUsers = "store";
     public const string UsersFile = "file";
     public const string SelfSigned = "self-signed";
     public const string Acme = "acme";

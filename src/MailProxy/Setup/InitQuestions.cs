@@ -6,7 +6,7 @@ internal sealed class InitQuestions
     private readonly Option<string?> _hostName = new("--host-name") { Description = "The name to which mail programs connect, like mail.example.org." };
     private readonly Option<string?> _store = new("--store") { Description = "The mail server behind the proxy: dovecot, cyrus or reference." };
     private readonly Option<string?> _storeAddress = new("--store-address") { Description = "The name or IP address of that mail server." };
-    private readonly Option<string?> _users = new("--users") { Description = "Who may log in: file (a list at the proxy), or the URL of an auth_http service." };
+    private readonly Option<string?> _users = new("--users") { Description = "Who checks passwords: store (the mail server), file (a list at the proxy), or the URL of an auth_http service." };
     private readonly Option<string?> _certificate = new("--certificate") { Description = "The proxy's certificate: self-signed, acme, or a PEM file." };
     private readonly Option<FileInfo?> _key = new("--key") { Description = "The key of that PEM file. Default: in the file, or privkey.pem or NAME.key beside it." };
     private readonly Option<string?> _listen = new("--listen") { Description = "The IP address of the proxy's ports. Default: all IPv4 addresses." };
@@ -42,7 +42,7 @@ internal sealed class InitQuestions
         var store = Enum.Parse<StoreKind>(
             Ask(parsed, _store, "2. Which mail server is behind the proxy: dovecot, cyrus or reference (part of MailProxy)?", "dovecot", StoreProblem), true);
         var address = Ask(parsed, _storeAddress, "3. What is its name or IP address?", store == StoreKind.Reference ? "localhost" : null, HostProblem);
-        var users = Ask(parsed, _users, "4. Who may log in: the users in a file, or ask an auth_http service (its URL)?", InitAnswers.UsersFile, UsersProblem);
+        var users = AskForUsers(parsed, store);
         var certificate = Ask(
             parsed, _certificate, "5. Which certificate do mail programs get: self-signed, acme, or a PEM file (its path)?", InitAnswers.SelfSigned,
             text => text is InitAnswers.SelfSigned or InitAnswers.Acme ? null : PemFiles.FindProblem(text));
@@ -59,7 +59,23 @@ internal sealed class InitQuestions
         };
     }
 
-    private static string Ask(ParseResult parsed, Option<string?> option, string question, string? usual, Func<string, string?> problemOf)
+    private string AskForUsers(ParseResult parsed, StoreKind store)
+    {
+        if (store == StoreKind.Reference)
+        {
+            return Ask(
+                parsed, _users, "4. Who may log in: the users in a file, or ask an auth_http service (its URL)?", InitAnswers.UsersFile,
+                text => text == InitAnswers.StoresUsers ? "the reference store has no passwords. Take file." : UsersProblem(text));
+        }
+
+        // Scripts that leave out --users go on with 'user add'.
+        return Ask(
+            parsed, _users, "4. Who checks passwords: that mail server (store), the proxy by its own list (file), or an auth_http service (its URL)?",
+            InitAnswers.StoresUsers, UsersProblem, withoutInput: InitAnswers.UsersFile);
+    }
+
+    private static string Ask(
+        ParseResult parsed, Option<string?> option, string question, string? usual, Func<string, string?> problemOf, string? withoutInput = null)
     {
         if (parsed.GetValue(option) is { } given)
         {
@@ -72,10 +88,10 @@ internal sealed class InitQuestions
             var line = Console.ReadLine()?.Trim();
             if (Console.IsInputRedirected || line is null)
             {
-                Console.Error.WriteLine(line);
+                Console.Error.WriteLine(line ?? withoutInput);
             }
 
-            var answer = string.IsNullOrEmpty(line) ? usual : line;
+            var answer = (line ?? withoutInput) is { Length: > 0 } said ? said : usual;
             if ((answer is null ? "this question needs an answer." : problemOf(answer)) is not { } problem)
             {
                 return answer!;
@@ -99,9 +115,9 @@ internal sealed class InitQuestions
         Enum.GetNames<StoreKind>().Contains(text, StringComparer.OrdinalIgnoreCase) ? null : $"'{text}' is not dovecot, cyrus or reference.";
 
     private static string? UsersProblem(string text) =>
-        text == InitAnswers.UsersFile || (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https")
+        text is InitAnswers.UsersFile or InitAnswers.StoresUsers || (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https")
             ? null
-            : $"'{text}' is neither the word file nor a URL. For LDAP or SQL, take file now, and change the section Directory afterwards.";
+            : $"'{text}' is neither store, nor file, nor a URL. For LDAP or SQL, take file now, and change the section Directory afterwards.";
 
     // Finds the certificate's key file. certbot names it privkey.pem. Most other programs use the certificate's file name with the extension .key.
     private static string? KeyBeside(string certificate) => File.ReadAllText(certificate).Contains("PRIVATE KEY", StringComparison.Ordinal)

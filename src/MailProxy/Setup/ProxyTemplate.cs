@@ -6,7 +6,7 @@ internal static class ProxyTemplate
     private const string Limits = ", \"MessagesPerHour\": 300, \"RecipientsPerHour\": 500";
 
     // The proxy gets one of these listeners only if the store offers a service from that listener's Services.
-    private static readonly (string Protocol, int Port, string Tls, string[] Services)[] Listeners =
+    public static readonly (string Protocol, int Port, string Tls, string[] Services)[] Listeners =
     [
         ("imap", 143, "starttls", ["imap", "imaps"]),
         ("imap", 993, "implicit", ["imap", "imaps"]),
@@ -24,9 +24,12 @@ internal static class ProxyTemplate
         var listeners = Listeners.Where(listener => listener.Services.Any(store.Ports.ContainsKey))
             .Select(listener => $$"""{ "Protocol": "{{listener.Protocol}}", {{address}}"Port": {{listener.Port}}, "Tls": "{{listener.Tls}}" }""");
         var ports = string.Join(", ", store.Ports.Select(port => $"\"{port.Key}\": {port.Value}"));
-        var directory = answers.Users == InitAnswers.UsersFile
-            ? """{ "Provider": "file", "File": { "Path": "users.json" } }"""
-            : $$"""{ "Provider": "http", "HttpAuth": { "Urls": [ {{Quoted(answers.Users)}} ] } }""";
+        var directory = answers.Users switch
+        {
+            InitAnswers.StoresUsers => """{ "Provider": "store" }""",
+            InitAnswers.UsersFile => """{ "Provider": "file", "File": { "Path": "users.json" } }""",
+            _ => $$"""{ "Provider": "http", "HttpAuth": { "Urls": [ {{Quoted(answers.Users)}} ] } }""",
+        };
         string Data(string name) => Quoted(folder.KeepsData(SetupFolder.Proxy, name) ? name : $"/var/lib/mailproxy/{name}");
         return $$"""
             // One proxy in front of one store, written by mailproxy init. {{FirstSetup.SharedFolder}}docs/settings.md lists all settings.

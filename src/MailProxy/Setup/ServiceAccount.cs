@@ -24,13 +24,13 @@ internal sealed class ServiceAccount(string user, ServiceUnit? unit)
     }
 
     /// <summary>Runs <c>mailproxy ARGUMENTS</c> as the user, and prints its output. The caller must be root.</summary>
-    /// <returns>The exit code; or the reason why the program cannot run as that user.</returns>
-    public async Task<(int? ExitCode, string? Problem)> RunAsync(IReadOnlyList<string> arguments, CancellationToken stop)
+    /// <returns>The exit code, and whether it failed with words on standard error; or the reason why the program cannot run as that user.</returns>
+    public async Task<(int? ExitCode, bool HasErrors, string? Problem)> RunAsync(IReadOnlyList<string> arguments, CancellationToken stop)
     {
         var id = await RunAsync(["id", "-G", "--", user], null, stop);
         if (id.ExitCode != 0)
         {
-            return (null, $"there is no user {user}");
+            return (null, false, $"there is no user {user}");
         }
 
         // The first of a user's groups is the user's own.
@@ -43,7 +43,7 @@ internal sealed class ServiceAccount(string user, ServiceUnit? unit)
         var trial = await RunAsync([.. asUser, "test", "-x", Environment.ProcessPath!, "-a", "-x", AppContext.BaseDirectory], null, stop);
         if (trial.ExitCode != 0)
         {
-            return (null, trial.Errors.Length > 0 ? trial.Errors.Trim() : $"the user {user} may not run the program in {AppContext.BaseDirectory}");
+            return (null, false, trial.Errors.Length > 0 ? trial.Errors.Trim() : $"the user {user} may not run the program in {AppContext.BaseDirectory}");
         }
 
         string[] program = Path.GetFileName(Environment.ProcessPath) == "dotnet" ? [Environment.ProcessPath!, assembly] : [Environment.ProcessPath!];
@@ -52,13 +52,12 @@ internal sealed class ServiceAccount(string user, ServiceUnit? unit)
         {
             if (credentials is not null && await CopyCredentialsAsync(credentials, stop) is { } problem)
             {
-                return (null, problem);
+                return (null, false, problem);
             }
 
-            var run = await RunAsync([.. asUser, .. program, .. arguments], credentials, stop);
-            await Console.Out.WriteAsync(run.Output);
+            var run = await RunAsync([.. asUser, .. program, .. arguments], credentials, stop, showsOutput: true);
             await Console.Error.WriteAsync(run.Errors);
-            return (run.ExitCode, null);
+            return (run.ExitCode, run.ExitCode != 0 && run.Errors.Length > 0, null);
         }
         finally
         {
@@ -69,9 +68,10 @@ internal sealed class ServiceAccount(string user, ServiceUnit? unit)
         }
     }
 
-    private static async Task<(int ExitCode, string Output, string Errors)> RunAsync(string[] command, string? credentials, CancellationToken stop)
+    private static async Task<(int ExitCode, string Output, string Errors)> RunAsync(
+        string[] command, string? credentials, CancellationToken stop, bool showsOutput = false)
     {
-        var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = "/" };
+        var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = !showsOutput, RedirectStandardError = true, WorkingDirectory = "/" };
         if (credentials is not null)
         {
             start.Environment["CREDENTIALS_DIRECTORY"] = credentials;
@@ -80,7 +80,8 @@ internal sealed class ServiceAccount(string user, ServiceUnit? unit)
         try
         {
             using var process = Process.Start(start)!;
-            var texts = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(stop), process.StandardError.ReadToEndAsync(stop));
+            var output = showsOutput ? Task.FromResult("") : process.StandardOutput.ReadToEndAsync(stop);
+            var texts = await Task.WhenAll(output, process.StandardError.ReadToEndAsync(stop));
             await process.WaitForExitAsync(stop);
             return (process.ExitCode, texts[0], texts[1]);
         }

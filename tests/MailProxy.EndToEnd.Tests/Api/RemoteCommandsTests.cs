@@ -12,7 +12,7 @@ public sealed class RemoteCommandsTests
     private static readonly string[] Local =
     [
         "check", "dev", "domain", "import", "import csv", "import director", "import passwd", "import popmap", "init", "proxy", "store", "store archive",
-        "routes", "store adopt", "store backup",
+        "directory", "operators", "operators add", "operators remove", "routes", "store adopt", "store backup", "init cluster", "init consul", "stores add", "stores remove",
         "store convert", "store import", "store promote", "store repair", "store restore", "store verify", "user", "user add", "user password", "",
     ];
 

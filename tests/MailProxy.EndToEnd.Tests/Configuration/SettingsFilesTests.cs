@@ -7,7 +7,8 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Configuration;
 
 /// <summary>
-/// Checks that the schemas in config/ and docs/settings.md match the option classes. With WRITE_SETTINGS=1 in the environment, the test writes these files.
+/// Checks that the schemas in config/, docs/settings.md and docs/commands.md match the program.
+/// With WRITE_SETTINGS=1 in the environment, the test writes these files.
 /// </summary>
 public sealed class SettingsFilesTests
 {
@@ -20,12 +21,14 @@ public sealed class SettingsFilesTests
     [InlineData("config/proxy.schema.json")]
     [InlineData("config/store.schema.json")]
     [InlineData("docs/settings.md")]
+    [InlineData("docs/commands.md")]
     public void The_file_is_what_the_options_say(string name)
     {
         var text = name switch
         {
             "config/proxy.schema.json" => SettingsSchema.Write(typeof(ProxyConfig), "proxy").ToJsonString(Indented) + "\n",
             "config/store.schema.json" => SettingsSchema.Write(typeof(StoreConfig), "store").ToJsonString(Indented) + "\n",
+            "docs/commands.md" => CommandsPage.Write(),
             _ => SettingsPage.Write(),
         };
         var file = Path.Combine(ExampleFiles.Source, "..", name);

@@ -21,6 +21,14 @@ public sealed class ProxyExampleTests(SampleServer server) : IClassFixture<Sampl
         ["POST /v1/unlock"] = "?user=alice@example.org",
     };
 
+    private static readonly Dictionary<string, string> Bodies = new()
+    {
+        [NeedlessPins] = """{"pins":{"alice@example.org":"store-1"}}""",
+        ["POST /v1/audit"] = """{"operator":"ann@proxy-1","command":"user lock alice@example.org","result":"done"}""",
+        ["POST /v1/directory"] = """{"names":["alice@example.org"]}""",
+        ["POST /v1/users/states"] = """{"names":["alice@example.org"]}""",
+    };
+
     public static TheoryData<string> Routes => [.. Names];
 
     private static IEnumerable<string> Names => SampleServer.ProxyRows.Select(row => $"{row}");
@@ -30,7 +38,7 @@ public sealed class ProxyExampleTests(SampleServer server) : IClassFixture<Sampl
     public async Task A_route_answers_as_in_its_example(string route)
     {
         var example = new Example(Folder, route);
-        var body = route == NeedlessPins ? """{"pins":{"alice@example.org":"store-1"}}""" : null;
+        var body = Bodies.GetValueOrDefault(route);
         server.Node.UsesAcme = true;
         foreach (var sample in Sample.Both)
         {

@@ -49,6 +49,13 @@ internal sealed class Sample
     private object Make(Type type, string field)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
+
+        // The bare answer of a change is one that has succeeded.
+        if (this == Bare && field == "IsUnknown")
+        {
+            return false;
+        }
+
         if (Values.TryGetValue(type, out var value))
         {
             return value;

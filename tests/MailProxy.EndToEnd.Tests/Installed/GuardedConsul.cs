@@ -34,6 +34,21 @@ internal sealed class GuardedConsul : IAsyncDisposable
         await File.WriteAllTextAsync(file, $"{token}\n");
     }
 
+    /// <summary>Deletes the token in a file, as its end would. <see cref="RenewAsync"/> brings it back.</summary>
+    public async Task RevokeAsync(string file)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, "acl/token/self") { Headers = { { "X-Consul-Token", (await File.ReadAllTextAsync(file)).Trim() } } };
+        using var answer = await _http.SendAsync(request);
+        var id = JsonNode.Parse(await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync())!["AccessorID"];
+        (await _http.DeleteAsync($"acl/token/{id}")).EnsureSuccessStatusCode().Dispose();
+    }
+
+    public async Task RenewAsync(string file)
+    {
+        var token = (await File.ReadAllTextAsync(file)).Trim();
+        await AllowAsync(token, _rulesByToken[token]);
+    }
+
     public Task KillAsync() => _agent.KillAsync();
 
     public Task StartAgainAsync() => _agent.StartAsync();

@@ -37,7 +37,9 @@ public sealed class MailSearchTests
         Assert.Contains("nobody@example.org", await proxy.RunAsync(0, "mail", "--from", "@example.net", "--since", "2h"), StringComparison.Ordinal);
         Assert.Empty(await FindAsync(proxy, "to=ob@example.org"));
         Assert.Empty(await FindAsync(proxy, "until=1h"));
-        Assert.Matches("deferred +late7@example.net +bob@example.org +store-2 .*451 4.*\nrelaying knows the mail since", await proxy.RunAsync(0, "mail", "--from", "late7@example.net"));
+        Assert.Matches(
+            "deferred +late7@example.net +bob@example.org +store-2 .*\n +451 4.*\n.*\nSearched from the beginning until now.\nrelaying knows the mail since",
+            await proxy.RunAsync(0, "mail", "--from", "late7@example.net"));
         Assert.Contains("mail --from=late7@example.net", await proxy.RunAsync(0, "audit"), StringComparison.Ordinal);
         await proxy.RunAsync(2, "mail", "--since", "yesterday");
         Assert.Equal(403, (await proxy.AskAsync(HttpMethod.Get, "/api/v1/mail", WatchedProxy.ReadToken)).Status);

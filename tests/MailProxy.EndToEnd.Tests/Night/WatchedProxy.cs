@@ -18,6 +18,8 @@ internal sealed class WatchedProxy : IAsyncDisposable
 
     public TempDirectory Folder { get; } = new();
 
+    public string Url => $"http://127.0.0.1:{_admin}";
+
     public RelayingNode Node { get; private set; } = null!;
 
     /// <param name="sections">More sections of the configuration, as an anonymous object.</param>
@@ -29,6 +31,7 @@ internal sealed class WatchedProxy : IAsyncDisposable
         proxy.Node = await RelayingNode.StartAsync(proxy.Folder, stores: 2, config =>
         {
             config["Admin"] = new JsonObject { ["Port"] = proxy._admin, ["TokenFile"] = "full", ["ReadTokenFile"] = "read" };
+            config["Admin"]!["OperatorsFile"] = "operators";
             config["History"] = new JsonObject { [nameof(Folder)] = "history" };
             config["Routing"]!["LockFile"] = "locks";
             foreach (var (name, section) in JsonSerializer.SerializeToNode(sections ?? new { })!.AsObject())
@@ -48,7 +51,7 @@ internal sealed class WatchedProxy : IAsyncDisposable
 
     public async Task<(int Status, JsonNode Body)> AskAsync(HttpMethod method, string path, string token = FullToken)
     {
-        using var request = new HttpRequestMessage(method, $"http://127.0.0.1:{_admin}{path}") { Headers = { Authorization = new("Bearer", token) } };
+        using var request = new HttpRequestMessage(method, Url + path) { Headers = { Authorization = new("Bearer", token) } };
         using var answer = await _http.SendAsync(request);
         return ((int)answer.StatusCode, JsonNode.Parse(await answer.Content.ReadAsStringAsync() is { Length: > 0 } body ? body : "{}")!);
     }

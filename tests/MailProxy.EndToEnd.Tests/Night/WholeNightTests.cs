@@ -13,8 +13,11 @@ namespace MailProxy.EndToEnd.Tests.Night;
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class WholeNightTests(ITestOutputHelper output)
 {
+    // In so many seconds after a repair, status must be OK.
+    private const int LatestEnd = 180;
+
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
 
     [Fact(Explicit = true)]
     public async Task Ordinary_load_raises_nothing_and_each_fault_is_named_and_raises_an_alert_that_ends()
@@ -34,30 +37,52 @@ public sealed class WholeNightTests(ITestOutputHelper output)
             Assert.Equal(0, load.Counts.Failed);
         }
 
+        // A proxy needs to have seen its users.
+        await Eventually.TrueAsync(() => load.Counts.Done >= 240, within: Patience);
+        await night.CloseLeaversAsync();
+        var late = new List<string>();
         foreach (var fault in Fault.AllOf(night).Where(fault => Regex.IsMatch(fault.Name, only)))
         {
-            await WatchAsync(fault, night, prometheus, page);
+            var (named, ended) = await WatchAsync(fault, night, prometheus, page);
+            if (named > fault.Seconds || ended > LatestEnd)
+            {
+                late.Add(fault.Name);
+            }
         }
+
+        Assert.Empty(late);
     }
 
     private static async Task BeQuietAsync(NightCluster night, PrometheusServer prometheus, IPage page)
     {
         for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < Quiet; await Pace.PauseAsync(5_000))
         {
-            Assert.StartsWith("OK: ", (await night.StatusAsync()).Output, StringComparison.Ordinal);
+            if (Stopwatch.GetElapsedTime(began) > Quiet / 5)
+            {
+                await night.CloseLeaversAsync();
+            }
+
+            var (exit, said) = await night.StatusAsync();
+            Assert.True(exit == 0, said);
             Assert.Contains("No problem found", await page.InnerTextAsync("main"), StringComparison.Ordinal);
             Assert.Empty(await prometheus.FiringAsync());
         }
+
+        await using var sender = await Rig.MailSender.ConnectAsync(night.Cluster.Port(25));
+        foreach (var (user, answer) in new[] { (NightCluster.Leavers[0], "550 5.1.1"), (NightDovecot.Full[0], "552 5.2.2") })
+        {
+            Assert.StartsWith(answer, await sender.DeliverAsync("me@example.net", [user], Rig.Messages.Make("last")), StringComparison.Ordinal);
+        }
     }
 
-    private async Task WatchAsync(Fault fault, NightCluster night, PrometheusServer prometheus, IPage page)
+    private async Task<(int Named, int Ended)> WatchAsync(Fault fault, NightCluster night, PrometheusServer prometheus, IPage page)
     {
         var (status, screen, alerts, others) = ((Exit: 0, Output: ""), "", (IReadOnlyList<string>)[], new SortedSet<string>());
         var began = Stopwatch.GetTimestamp();
         async Task<int> SecondsUntilAsync(Func<Task<bool>> holds)
         {
             await Eventually.TrueAsync(
-                holds, () => $"{fault.Name}\n{status}\n{screen}\n{string.Join('\n', alerts)}\n{night.Cluster.Logs}", everyMilliseconds: 1_000, within: Patience);
+                holds, () => $"{fault.Name}\n{status}\n{screen}\n{string.Join('\n', alerts)}\n{night.Cluster.Logs}", everyMilliseconds: 3_000, within: Patience);
             return (int)Math.Ceiling(Stopwatch.GetElapsedTime(began).TotalSeconds);
         }
 
@@ -70,17 +95,19 @@ public sealed class WholeNightTests(ITestOutputHelper output)
 
         await fault.MakeAsync();
         var seconds = await Task.WhenAll(
-            SecondsUntilAsync(async () => (status = await night.StatusAsync()).Exit >= fault.Exit
-                && status.Output.Contains(fault.Says, StringComparison.Ordinal)),
-            SecondsUntilAsync(async () => (screen = await page.InnerTextAsync("main")).Contains(fault.Says, StringComparison.Ordinal)),
+            SecondsUntilAsync(async () => (status = await night.StatusAsync()).Exit >= fault.Exit && fault.IsNamedIn(status.Output)),
+            SecondsUntilAsync(async () => fault.IsNamedIn(screen = await page.InnerTextAsync("main"))),
             SecondsUntilAsync(async () => (await AlertsAsync()).Any(alert => Regex.IsMatch(alert, fault.Alert))));
         var said = (await night.StatusAsync()).Output.Split('\n').Single(line => line.Contains(" | problems=", StringComparison.Ordinal));
         began = Stopwatch.GetTimestamp();
         await fault.RepairAsync();
-        var ended = await SecondsUntilAsync(async () => (await AlertsAsync()).Count == 0 && (status = await night.StatusAsync()).Exit == 0
+        var ended = await SecondsUntilAsync(async () => (status = await night.StatusAsync()).Exit == 0);
+        var clear = await SecondsUntilAsync(async () => (await AlertsAsync()).Count == 0 && (status = await night.StatusAsync()).Exit == 0
             && (screen = await page.InnerTextAsync("main")).Contains("No problem found", StringComparison.Ordinal));
         output.WriteLine(
-            $"{fault.Name}: status {seconds[0]} s, console {seconds[1]} s, alert {seconds[2]} s, all clear {ended} s after the repair. {said.Split(" | ")[0]}."
+            $"{fault.Name}: status {seconds[0]} s, console {seconds[1]} s, alert {seconds[2]} s. After the repair: status {ended} s, all {clear} s. "
+            + $"{said.Split(" | ")[0]}."
             + (others.Count == 0 ? "" : $" Other alerts: {string.Join(", ", others)}."));
+        return (seconds[0], ended);
     }
 }

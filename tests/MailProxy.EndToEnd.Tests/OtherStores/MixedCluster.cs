@@ -91,7 +91,7 @@ public sealed class MixedCluster : IAsyncLifetime
         var moving = PageBlock.Read("moving-in.md", "Prepare a new Dovecot");
         var text = PageBlock.Read("dovecot.md", "For moves")[1].Text.Replace("2425", $"{dsync}").Replace("2480", $"{doveadm}").Replace("/etc/dovecot", _folder.Path)
             + PageBlock.Read("dovecot.md", "Less memory and CPU")[0].Text.Replace("vmail", Environment.UserName == "root" ? "nobody" : Environment.UserName)
-            + moving[0].Text + $"auth_username_chars =\nmail_location = {location}\nprotocol lmtp {{\nmail_plugins = listescape sieve\n}}\n"
+            + $"auth_username_chars =\nmail_location = {location}\nprotocol lmtp {{\nmail_plugins = $mail_plugins sieve\n}}\n" + moving[0].Text
             + (importsFrom is null ? "" : (moving[1].Text + (keepsOddUidls ? moving[2].Text : "")).Replace("old.example.org", "localhost")
                 .Replace("= 993", $"= {_sources[importsFrom].Imaps}").Replace("= 110", $"= {_sources[importsFrom].Pop3}")
                 .Replace("mailproxy", DovecotOptions.MasterUser).Replace("MASTER-PASSWORD", DovecotOptions.MasterPassword));

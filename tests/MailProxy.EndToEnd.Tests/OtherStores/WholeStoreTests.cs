@@ -24,15 +24,17 @@ public sealed class WholeStoreTests(MixedCluster stores) : IClassFixture<MixedCl
         await Eventually.TrueAsync(async () => await Cluster.StoreOfAsync(users[0]) == "old");
         var mail = await LiveMail.StartWithOneEachAsync(Cluster, users);
         var lines = PageBlock.Read("moving-in.md", "Move")[0].Text.Replace("example.org", "old.example", StringComparison.Ordinal).Trim().Split('\n');
-        Assert.Contains("key_prefix \"mailproxy/domains/\"", await stores.RunAsync(1, lines[2].Split(' ')[1..]), StringComparison.Ordinal);
+        var token = Cluster.File("without-domains.token");
+        var rules = GuardedConsul.Policy("An operator").Split('\n').Where(rule => !rule.Contains("domains/", StringComparison.Ordinal));
+        await Cluster.Consul.IssueAsync(token, string.Join('\n', rules));
+        var refusal = await stores.RunAsync(1, [.. lines[2].Split(' ')[1..], "--set", $"Admin:ConsulTokenFile={token}"]);
+        Assert.Contains("key_prefix \"mailproxy/domains/\"", refusal, StringComparison.Ordinal);
         Assert.Empty(await Cluster.Consul.ReadAsync($"users/{users[1]}"));
 
-        var token = Cluster.File("domains.token");
-        await Cluster.Consul.IssueAsync(token, GuardedConsul.Policy("An operator") + "key_prefix \"mailproxy/domains/\" { policy = \"write\" }");
         var said = "";
         foreach (var line in lines)
         {
-            said += await stores.RunAsync(0, [.. line.Split(' ')[1..], "--set", $"Admin:ConsulTokenFile={token}"]);
+            said += await stores.RunAsync(0, line.Split(' ')[1..]);
         }
 
         Assert.Contains("3 users: Rights on folders and their annotations are not copied.", said, StringComparison.Ordinal);

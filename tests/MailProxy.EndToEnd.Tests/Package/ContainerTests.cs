@@ -22,7 +22,10 @@ public sealed class ContainerTests : IDisposable
         var output = await _files.RunAsync($"""
             sed s/preStop/preStart/ {Shipped("kubernetes.yaml")} | {check} 2>&1 || true
             {check} < {Shipped("kubernetes.yaml")} > proxy.json
-            mkdir tls secrets; issue tls/tls ec mail.example.org; echo secret > secrets/master.password
+            mkdir tls admin secrets; issue tls/tls ec mail.example.org; echo secret > secrets/master.password
+            issue admin/ca ec authority; issue admin/tls ec mailproxy-0.mailproxy-admin.mail.svc admin/ca; cp admin/ca.crt secrets/consul-ca.pem
+            openssl rand -hex 16 > secrets/admin.token; openssl rand -hex 16 > secrets/consul.token
+            export POD_NAMESPACE=mail
             cp {ShippedFile.Path("config", "users.example.json")} secrets/users.json
             POD_NAME=mailproxy-0 POD_IP=192.0.2.11 HOST_IP=192.0.2.1 {string.Join(' ', MailProxyProcess.Command)} check proxy.json
             POD_NAME=mailproxy-0 POD_IP=2001:db8::11 HOST_IP=2001:db8::1 {string.Join(' ', MailProxyProcess.Command)} check proxy.json

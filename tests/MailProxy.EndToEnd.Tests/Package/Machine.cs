@@ -17,20 +17,22 @@ internal sealed class Machine : WatchedProcess
     /// <summary>The process id of the machine's systemd, as seen from the host.</summary>
     public string Init { get; private set; } = "";
 
+    /// <summary>Skips the test if no machine can run here.</summary>
+    public static async Task RequireAsync()
+    {
+        ForeignProgram.Require("systemd-nspawn", "nsenter", "findmnt", "pgrep");
+        using var folder = new TempDirectory();
+        var mounts = await ForeignProgram.RunAsync(
+            "unshare", ["--mount", "--pid", "--fork", "sh", "-c", $"mount -t tmpfs tmpfs {folder.Path} && grep -q overlay /proc/filesystems && test -w /sys/fs/cgroup"]);
+        Assert.SkipWhen(mounts.ExitCode != 0, "a machine with systemd needs root, overlayfs, and control groups that may be written");
+    }
+
     /// <summary>Boots a machine on which the package is not installed yet.</summary>
     /// <param name="options">Options for systemd-nspawn. Without <c>--private-network</c>, the machine shares the network of the tests.</param>
     public static async Task<Machine> StartAsync(params string[] options)
     {
-        ForeignProgram.Require("systemd-nspawn", "nsenter", "findmnt", "pgrep");
+        await RequireAsync();
         var folder = new TempDirectory();
-        var mounts = await ForeignProgram.RunAsync(
-            "unshare", ["--mount", "--pid", "--fork", "sh", "-c", $"mount -t tmpfs tmpfs {folder.Path} && grep -q overlay /proc/filesystems && test -w /sys/fs/cgroup"]);
-        if (mounts.ExitCode != 0)
-        {
-            folder.Dispose();
-            Assert.Skip("a machine with systemd needs root, overlayfs, and control groups that may be written");
-        }
-
         var root = Environment.GetEnvironmentVariable("TESTED_ROOT") ?? "/";
         string[] arguments = [root, folder.Path, $"--bind-ro={await BuiltPackage.FileAsync()}:/mnt/mailproxy.deb", .. options];
         var machine = new Machine(new ProcessStartInfo(ShippedFile.Path("tests", "machine"), arguments) { RedirectStandardInput = true }, folder);

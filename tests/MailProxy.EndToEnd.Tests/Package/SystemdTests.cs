@@ -11,6 +11,9 @@ public sealed class SystemdTests
 {
     private const string Status = "systemctl show -P StatusText mailproxy-proxy";
 
+    // A command waits for a proxy as long as for a probe, by default 5 s. A starved proxy's first answer takes longer.
+    private const string Patiently = "--set Stores:Health:ProbeTimeout=00:01:00";
+
     [Fact]
     public async Task Systemd_knows_when_a_node_is_ready_reloads_it_and_restarts_it_when_it_hangs()
     {
@@ -78,7 +81,7 @@ public sealed class SystemdTests
             {DropIn("service", "[Service]\\nLoadCredential=tls.key:/etc/mailproxy/tls.key")}
             systemctl restart mailproxy-proxy
             systemctl reload mailproxy-proxy
-            mailproxy user why alice@example.org
+            mailproxy user why alice@example.org {Patiently}
             """);
         await (await node.LogInAsync()).DisposeAsync();
 

@@ -28,13 +28,14 @@ public sealed class DevClusterFixture : IAsyncLifetime, IMailCluster
     public int Port(int standard) => Base + standard;
 
     /// <summary>
-    /// Removes a killed proxy from the list in Consul. Otherwise the proxy would stay listed until its Consul session expires. Other tests would then wait for
+    /// Removes a killed proxy from the list in Consul. Otherwise other tests would wait for
     /// the proxy, or be told that it does not answer.
     /// </summary>
     internal async Task ForgetProxyAsync(string name)
     {
         using var http = new HttpClient();
         using var gone = await http.DeleteAsync(new Uri($"http://127.0.0.1:{Port(7500)}/v1/kv/mailproxy/proxies/{name}"));
+        using var forgotten = await http.DeleteAsync(new Uri($"http://127.0.0.1:{Port(7500)}/v1/kv/mailproxy/proxies/.known/{name}"));
     }
 
     /// <summary>The result of <see cref="Port"/> as text.</summary>

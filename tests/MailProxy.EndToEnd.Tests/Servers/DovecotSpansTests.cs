@@ -52,6 +52,18 @@ public sealed class DovecotSpansTests
         Assert.Equal(isWrong, ServingSpans.Contradictions(spans).Any());
     }
 
+    [Theory]
+    [InlineData(15.0, 41, false)]
+    [InlineData(15.0, 42, true)]
+    [InlineData(9.0, 41, true)]
+    [InlineData(17.0, 41, true)]
+    public void A_session_that_was_closed_before_a_freeze_has_ended_without_its_line(double frozen, int connected, bool isWrong)
+    {
+        var first = Read("mail-1", Login("imap", User, "a", 10), killed: 23, [new(frozen, new HashSet<int> { connected })]);
+        var second = Read("mail-2", Login("imap", User, "b", 16) + End("imap", User, "b", 20));
+        Assert.Equal(isWrong, ServingSpans.Contradictions(first.Concat(second)).Any());
+    }
+
     [Fact]
     public void The_end_of_a_session_may_be_logged_before_its_beginning()
     {
@@ -66,10 +78,11 @@ public sealed class DovecotSpansTests
         Assert.Equal(("imap session a", 15.0), (Assert.Single(spans).What, spans[0].Until));
     }
 
-    private static IEnumerable<ServingSpan> Read(string server, string log, double? killed = null) => DovecotSpans.Of(server, [new ChaosRun(log, killed)]);
+    private static IEnumerable<ServingSpan> Read(string server, string log, double? killed = null, ServerFreeze[]? freezes = null) =>
+        DovecotSpans.Of(server, [new ChaosRun(log, killed)], freezes ?? []);
 
     private static string Login(string protocol, string user, string session, double at) =>
-        Line(at, $"{protocol}-login: Info: Login: user=<{user}>, auth=<proxy>, method=PLAIN, rip=127.0.0.1, lip=127.0.0.1, secured, session=<{session}>");
+        Line(at, $"{protocol}-login: Info: Login: user=<{user}>, mpid=42, session=<{session}>");
 
     private static string End(string protocol, string user, string session, double at) =>
         Line(at, $"{protocol}({user})<42><{session}>: Info: Disconnected: Logged out in=32 out=819");

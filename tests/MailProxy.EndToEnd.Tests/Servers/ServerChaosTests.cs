@@ -28,7 +28,7 @@ public sealed class ServerChaosTests
 
     private static async Task RunAsync(ServerChaosSize size)
     {
-        ForeignProgram.Require("dovecot", "setsid", "flock", "pgrep", "pkill");
+        ForeignProgram.Require("dovecot", "setsid", "flock", "pgrep", "pkill", "ss");
         var seed = int.TryParse(Environment.GetEnvironmentVariable("MAILPROXY_CHAOS_SEED"), NumberStyles.None, CultureInfo.InvariantCulture, out var given)
             ? given : Random.Shared.Next(1, 1_000_000);
         var (summary, problems) = await ServerChaosRunner.RunAsync(size, seed);

@@ -13,17 +13,17 @@ public sealed class FirstPagesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task One_dovecot_is_behind_one_proxy_after_five_commands()
+    public async Task One_dovecot_is_behind_one_proxy_after_four_commands()
     {
-        var commands = PageBlock.Read("first-proxy.md", "Five commands")[0];
-        Assert.Equal(5, commands.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
+        var commands = PageBlock.Read("first-proxy.md", "Four commands")[0];
+        Assert.Equal(4, commands.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
 
         // The shell functions supply the input that a reader would type.
         var told = await PageMachine.FollowAsync(
             _folder.Path,
             """
             apt() { command apt "$@" --yes --no-install-recommends; }
-            mailproxy() { if [ $1 = init ]; then printf 'mail.example.org\n\ndovecot.example.org\n\n\ny\n'; else echo secret; fi | command mailproxy "$@"; }
+            mailproxy() { printf 'mail.example.org\n\ndovecot.example.org\n\n\ny\n' | command mailproxy "$@"; }
             """,
             [commands]);
         Assert.Contains("dovecot.example.org has a self-signed certificate", told, StringComparison.Ordinal);

@@ -50,8 +50,10 @@ public sealed class SharedStoragePageTests
         var script = $$"""
             set -eu
             ip link set lo up
-            mount -t tmpfs tmpfs /var && mkdir /var/vmail
             consul agent -dev -bind 127.0.0.1 -hcl 'disable_update_check = true' -config-file {{folder.File("mail-storage.json")}} >&2 &
+            # Consul and its file may lie below /var, so it starts before that is hidden.
+            until curl -s --noproxy '*' http://127.0.0.1:8500/v1/status/leader; do sleep 0.2; done
+            mount -t tmpfs tmpfs /var && mkdir /var/vmail
             until curl -s --noproxy '*' http://127.0.0.1:8500/v1/health/state/critical | grep 'is not a mountpoint'; do sleep 0.2; done
             mount -t tmpfs tmpfs /var/vmail
             until curl -s --noproxy '*' http://127.0.0.1:8500/v1/health/state/passing | grep 'is a mountpoint'; do sleep 0.2; done

@@ -53,11 +53,7 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
         await WriteFilesAsync();
         _agent = await EmbeddedConsulAgent.StartAsync(new EmbeddedAgentOptions { Port = 0 }, NullLogger.Instance, TimeProvider.System, CancellationToken.None);
         Dovecot = await PageDovecot.StartAsync(_folder.Path, DovecotPorts(), MapPage);
-        foreach (var block in PageBlock.Read("dovecot.md", "In Consul").Where(block => block.Language == "sh"))
-        {
-            (await ForeignProgram.RunAsync("bash", ["-euc", MapPage(block.Text)])).Expect(0);
-        }
-
+        await RegisterAsync();
         Proxies =
         [
             Start("proxy.json", 0, "--set", "Stores:Login=master", "--set", "Stores:MasterUser=mailproxy", "--set",
@@ -77,6 +73,18 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
         }
 
         _folder.Dispose();
+    }
+
+    private async Task RegisterAsync()
+    {
+        var config = _folder.File("operator.json");
+        await File.WriteAllTextAsync(config, MapProxy(ShippedFile.Read("config", "proxy-dovecot.json"), 0));
+        foreach (var line in MapPage(PageBlock.Read("dovecot.md", "In Consul")[0].Text).Trim().Split('\n'))
+        {
+            await using var command = MailProxyProcess.Start(
+                [.. line.Split(' ')[1..], "--config", config, "--set", "Stores:Health:ProbeTimeout=30s"]);
+            Assert.True(await command.ExitAsync() == 0, command.Output);
+        }
     }
 
     private MailProxyProcess Start(string example, int index, params string[] more)
@@ -144,13 +152,8 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
     private string MapPage(string text) => text
         .Replace("192.0.2.11 192.0.2.12", "127.0.0.1", StringComparison.Ordinal)
         .Replace("store-1.example.org", "127.0.0.1", StringComparison.Ordinal)
-        .Replace("http://127.0.0.1:8500", _agent!.Address.ToString().TrimEnd('/'), StringComparison.Ordinal)
         .Replace("port = 24", $"port = {Port(9124)}", StringComparison.Ordinal)
-        .Replace("\"143\"", $"\"{Port(9143)}\"", StringComparison.Ordinal)
-        .Replace(":143\"", $":{Port(9143)}\"", StringComparison.Ordinal)
-        .Replace("\"110\"", $"\"{Port(9110)}\"", StringComparison.Ordinal)
-        .Replace("\"24\"", $"\"{Port(9124)}\"", StringComparison.Ordinal)
-        .Replace("\"4190\"", $"\"{Port(9141)}\"", StringComparison.Ordinal);
+        .Replace("login=master", $"login=master imap={Port(9143)} pop3={Port(9110)} lmtp={Port(9124)} sieve={Port(9141)}", StringComparison.Ordinal);
 
     private string MapProxy(string text, int index) => ListenerPort().Replace(text, port => $"\"Port\": {Port(NumberOf(port))},")
         .Replace("\"proxy-1\"", $"\"proxy-{index + 1}\"", StringComparison.Ordinal)

@@ -30,6 +30,15 @@ public sealed partial class DashboardTests(DevClusterFixture cluster)
     }
 
     [Fact]
+    public void Each_kind_of_problem_has_an_alert()
+    {
+        // ProxyDown, ProxyNotReady, StoreFilling, HeavySender and UsersOnHold read the figures behind these.
+        string[] byFigures = ["no_proxy", "proxy_not_ready", "store_filling", "heavy_sender", "users_held"];
+        var words = ShippedFile.Read("deploy", "prometheus", Alerts).Split('"', '|');
+        Assert.Empty(MailProxy.Operations.Status.ProblemKinds.ByName.Keys.Except(byFigures).Except(words));
+    }
+
+    [Fact]
     public void Each_alert_has_a_runbook_and_links_to_it()
     {
         var rules = ShippedFile.Read("deploy", "prometheus", Alerts);

@@ -16,9 +16,10 @@ internal static partial class DovecotSpans
     /// <summary>
     /// Returns the spans from all runs of a server. Lines logged after a kill are ignored, because their writers could no longer touch a mailbox.
     /// </summary>
-    public static IReadOnlyList<ServingSpan> Of(string server, IEnumerable<ChaosRun> runs)
+    public static IReadOnlyList<ServingSpan> Of(string server, IEnumerable<ChaosRun> runs, IReadOnlyList<ServerFreeze> freezes)
     {
         var spans = new List<ServingSpan>();
+        var processes = new Dictionary<string, int>(StringComparer.Ordinal);
         foreach (var run in runs)
         {
             var end = run.Killed ?? double.MaxValue;
@@ -38,6 +39,7 @@ internal static partial class DovecotSpans
                 if (line.Groups["login"].Success)
                 {
                     var what = $"{line.Groups["login"].Value} session {session}";
+                    processes[what] = int.Parse(line.Groups["process"].ValueSpan, CultureInfo.InvariantCulture);
                     if (ended.Remove(session))
                     {
                         spans.Add(new ServingSpan(server, user, what, at, at, IsInstant: false));
@@ -65,11 +67,24 @@ internal static partial class DovecotSpans
                 new ServingSpan(server, left.User, left.What, left.From, end, IsInstant: false, IsKilled: run.Killed is not null)));
         }
 
-        return spans;
+        return spans.ConvertAll(span => span.IsInstant ? span : EndIfClosed(span, processes[span.What], freezes));
+    }
+
+    // Dovecot closes the connection before it logs the end. A process that is frozen in between logs it late, or never.
+    private static ServingSpan EndIfClosed(ServingSpan span, int process, IReadOnlyList<ServerFreeze> freezes)
+    {
+        var closed = freezes.FirstOrDefault(
+            freeze => freeze.At > span.From && freeze.At < span.Until && !freeze.Connected.Contains(process));
+        if (closed is null)
+        {
+            return span;
+        }
+
+        return span with { Until = Math.Max(span.From, closed.At - LogDelay), IsKilled = false };
     }
 
     [GeneratedRegex(
-        @"^(?<time>\d+\.\d{6}) (?:(?<login>imap|pop3)-login: Info: Login: user=<(?<user>[^>]+)>.* session=<(?<session>[^>]+)>"
+        @"^(?<time>\d+\.\d{6}) (?:(?<login>imap|pop3)-login: Info: Login: user=<(?<user>[^>]+)>.* mpid=(?<process>\d+),.* session=<(?<session>[^>]+)>"
         + @"|(?:imap|pop3)\((?<user>[^)]+)\)<\d+><(?<session>[^>]+)>: Info: (?:Disconnected|Connection closed|Logged out)"
         + @"|lmtp\((?<user>[^)]+)\)<\d+><(?<session>[^>]+)>: Info: .*(?<saved>saved mail to))",
         RegexOptions.Multiline)]

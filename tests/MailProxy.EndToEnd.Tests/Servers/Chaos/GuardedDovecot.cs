@@ -14,6 +14,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly List<ChaosRun> _runs = [];
+    private readonly List<ServerFreeze> _freezes = [];
     private readonly Lock _lock = new();
     private Task _guarding = Task.CompletedTask;
     private GroupProcess? _process;
@@ -36,6 +37,8 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
             }
         }
     }
+
+    public IReadOnlyList<ServerFreeze> Freezes => _freezes;
 
     public bool IsRunning
     {
@@ -84,12 +87,14 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
     public void Freeze()
     {
         Signal(Signals.Stop);
+        var at = ChaosClock.Now;
         lock (_lock)
         {
             if (_process is not null)
             {
                 using var thaw = Process.Start("pkill", ["-CONT", "-g", _process.Id.ToString(CultureInfo.InvariantCulture), "-f", "^dovecot/log"]);
                 thaw.WaitForExit();
+                _freezes.Add(ServerFreeze.Look(at));
             }
         }
     }

@@ -27,7 +27,12 @@ internal static partial class ServerChaosRunner
             await visits.CheckAsync(user);
         }
 
-        var spans = cluster.Servers.SelectMany(server => DovecotSpans.Of(server.Name, server.Runs)).ToList();
+        var spans = cluster.Servers.SelectMany(server => DovecotSpans.Of(server.Name, server.Runs, server.Freezes)).ToList();
+        if (spans.TrueForAll(span => span.IsInstant))
+        {
+            journal.Violate("", "no session was found in the servers' logs");
+        }
+
         foreach (var (first, second) in ServingSpans.Contradictions(spans))
         {
             journal.Violate(first.User, string.Create(CultureInfo.InvariantCulture, $"two servers served at once: {first} and {second}"));

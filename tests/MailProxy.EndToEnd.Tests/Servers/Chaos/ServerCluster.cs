@@ -130,6 +130,7 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
         // As docs/dovecot.md says for shared mailboxes.
         More = $$"""
             log_timestamp = "{{DovecotSpans.Timestamp}}"
+            login_log_format_elements = user=<%u> mpid=%e session=<%{session}>
             mmap_disable = yes
             mail_max_userip_connections = 1000
             service imap-login {

@@ -1,0 +1,117 @@
+using System.Security.Cryptography;
+
+namespace MailProxy.Setup.Cluster;
+
+/// <summary>What an existing Dovecot needs beside its own configuration. Its users, mail and ports stay as they are.</summary>
+internal static class DovecotLines
+{
+    // Not 24, where the server's own MTA may deliver.
+    public const int LmtpPort = 2424;
+    public const int DsyncPort = 2425;
+    public const int DoveadmPort = 2480;
+    public const string MasterUser = "mailproxy";
+    public const string DoveadmPassword = "doveadm.password";
+
+    private const string Folder = "dovecot/mailproxy";
+    private const string Installed = $"/etc/{Folder}";
+
+    /// <summary>The proxies ask for this name (SNI), so mail programs go on getting the server's own certificate.</summary>
+    public static string CertificateNameOf(ClusterMachine dovecot) => $"{dovecot.Name}.stores.mailproxy.internal";
+
+    public static string PasswordFileOf(ClusterMachine dovecot) => $"{dovecot.Name}.master.password";
+
+    public static void Add(ClusterFile cluster, MachineFolder folder)
+    {
+        var machine = folder.Machine;
+        var proxies = cluster.With(MachineRole.Proxy).Select(proxy => proxy.Address).ToList();
+
+        // The password has 192 random bits, so a slow hash would only make each login slow.
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(folder.Secrets.Password(PasswordFileOf(machine))));
+        folder.Add($"{Folder}/masters", $"{MasterUser}:{{SHA256}}{Convert.ToBase64String(hash)}");
+
+        // Dovecot would take a line end for a part of the password.
+        folder.Files[$"{Folder}/{DoveadmPassword}"] = Encoding.UTF8.GetBytes(folder.Secrets.Password(DoveadmPassword));
+        folder.AddAuthority(Folder, ClusterCertificates.OfStores);
+        folder.AddCertificate($"{Folder}/dovecot", ClusterCertificates.OfStores, CertificateNameOf(machine), machine.Address);
+        folder.Add($"{Folder}/2.3.conf", $$"""
+            # {{MachineFolder.Heading}}
+            protocols = $protocols lmtp
+            login_trusted_networks = $login_trusted_networks {{string.Join(' ', proxies)}}
+
+            # The proxies' account opens every mailbox, with the rights of its owner.
+            passdb {
+              driver = passwd-file
+              master = yes
+              args = username_format=%n {{Installed}}/masters
+            }
+            plugin {
+              acl_user = %u
+            }
+
+            {{Ports(machine, "address", $"ssl_cert = <{Installed}/dovecot.crt\n  ssl_key = <{Installed}/dovecot.key")}}
+            """);
+        folder.Add($"{Folder}/2.4.conf", $$"""
+            # {{MachineFolder.Heading}}
+            protocols {
+              lmtp = yes
+            }
+            login_trusted_networks {
+              {{string.Join("\n  ", proxies.Select(proxy => $"{proxy} = yes"))}}
+            }
+
+            # The proxies' account opens every mailbox, with the rights of its owner.
+            passdb mailproxy {
+              driver = passwd-file
+              master = yes
+              auth_username_format = %{user | username}
+              passwd_file_path = {{Installed}}/masters
+            }
+            acl_user = %{user}
+
+            # For doveadm fs. Without mail_ext_attachment_path, this does not change how mail is stored.
+            mail_ext_attachment {
+              fs posix {
+              }
+            }
+
+            {{Ports(machine, "listen", $"ssl_server_cert_file = {Installed}/dovecot.crt\n  ssl_server_key_file = {Installed}/dovecot.key")}}
+            """);
+    }
+
+    private static string Ports(ClusterMachine machine, string listen, string certificate) => $$"""
+        # LMTP has no login, so a firewall must keep all but the cluster from this port.
+        service lmtp {
+          inet_listener mailproxy {
+            {{listen}} = {{machine.Address}}
+            port = {{LmtpPort}}
+          }
+        }
+
+        # For moves.
+        doveadm_password = <{{Installed}}/{{DoveadmPassword}}
+        service doveadm {
+          inet_listener mailproxy {
+            {{listen}} = {{machine.Address}}
+            port = {{DsyncPort}}
+            ssl = yes
+          }
+          inet_listener http {
+            {{listen}} = {{machine.Address}}
+            port = {{DoveadmPort}}
+            ssl = yes
+          }
+        }
+
+        # The cluster's certificate. Mail programs do not ask for this name, and get the server's own.
+        local_name {{CertificateNameOf(machine)}} {
+          {{certificate}}
+        }
+        protocol lmtp {
+          {{certificate}}
+        }
+        protocol doveadm {
+          {{certificate}}
+          ssl_client_ca_file = {{Installed}}/{{ClusterCertificates.OfStores}}
+        }
+        """;
+}

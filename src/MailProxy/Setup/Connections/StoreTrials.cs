@@ -1,0 +1,123 @@
+using MailProxy.ForeignStores.Clients;
+using MailProxy.Moves.Stores;
+using MailProxy.Routing.Health;
+using MailProxy.Transport.Portable;
+
+namespace MailProxy.Setup.Connections;
+
+/// <summary>Tries a store with the certificates and accounts of a proxy's configuration.</summary>
+internal sealed class StoreTrials : IDisposable
+{
+    private readonly ProxyConfig _config;
+    private readonly TrialReport _report;
+    private readonly StoreReach _reach;
+    private readonly StoreApiClients _clients;
+
+    public StoreTrials(ProxyConfig config, string file, TrialReport report)
+    {
+        var cluster = ClusterConfiguration.Of(config, file);
+        (_config, _report, _reach) = (config, report, cluster.LoadStoreReach());
+        _clients = new(_reach);
+        var settings = cluster.LoadProxySettings() with { Relay = config.Relay, RelayAccess = CredentialFiles.Load(config.Relay) };
+        Peers = new(settings, new PortableTransport(TimeProvider.System), TimeProvider.System);
+    }
+
+    public PeerTrials Peers { get; }
+
+    /// <summary>Tries each port of each server. Returns true if all work.</summary>
+    public async Task<bool> TryPortsAsync(StoreNode store)
+    {
+        var before = _report.Failed;
+        foreach (var server in store.Servers)
+        {
+            var services = server.Ports.Keys.Order().ToList();
+            var problems = await Task.WhenAll(services.Select(one => Peers.TryStoreAsync(store, one, server.For(one)!, _report.Stop)));
+            foreach (var (service, problem) in services.Zip(problems))
+            {
+                Note(store, service.ToString().ToLowerInvariant(), server.For(service)!, problem);
+            }
+
+            // A node without the password never uses these ports, and a firewall should keep it from them.
+            if (_config.Admin.DoveadmPasswordFile.Length > 0)
+            {
+                await TryUpkeepAsync(store, server);
+            }
+        }
+
+        return _report.Failed == before;
+    }
+
+    /// <param name="user">Null if no user of this store is known.</param>
+    public async Task TryLoginAsync(StoreNode store, RoutedUser? user)
+    {
+        var hasMoveApi = StoreKinds.Of(store) == Moves.Stores.StoreKind.Reference && _reach.ClientCertificate is not null;
+        if (hasMoveApi)
+        {
+            await _report.TryAsync(
+                $"store {store.Id}: it trusts this node's certificate",
+                "At the store, name the CA of Stores:Tls:ClientCertificate in Tls:ClientAuthorities, and its name in Access:TrustedClients.",
+                async limit =>
+                {
+                    await _clients.AskAsync(store, client => client.ListUsersAsync("", 1, withSizes: false, limit));
+                    return null;
+                });
+        }
+
+        var what = $"store {store.Id}: a login";
+        var method = StoreLoginMethods.ForCommands(store, _config.Stores);
+        if (!store.Ports.ContainsKey(StoreService.Imap) && !store.Ports.ContainsKey(StoreService.Imaps))
+        {
+            _report.Skip(what, "it has no IMAP.");
+        }
+        else if (method is StoreLoginMethod.Password or StoreLoginMethod.Bearer)
+        {
+            _report.Skip(what, "it takes only a user's own password or token.");
+        }
+        else if (user is not null)
+        {
+            await _report.TryAsync(
+                $"{what} as {PrintableText.Of(user.Name)}",
+                "Compare the store's 'login' and the account in the section Stores with that server's configuration (docs/stores.md).",
+                async limit =>
+                {
+                    var logins = ClusterConfiguration.LoginsOf(_config, CredentialFiles.Load(_config.Stores));
+                    await using var wire = await logins.LogInAsync(user.Server, MailProtocol.Imap, user.Name, limit);
+                    return null;
+                });
+        }
+        else if (!hasMoveApi || method != StoreLoginMethod.External)
+        {
+            _report.Skip(what, "no user was found whom it serves now. Name one by --login.");
+        }
+    }
+
+    public void Dispose() => _clients.Dispose();
+
+    private async Task TryUpkeepAsync(StoreNode store, StoreCandidate server)
+    {
+        if (server.Upkeep.Dsync is { } dsync)
+        {
+            // The probe for HTTPS ends after the handshake, so it fits each port with implicit TLS.
+            var endpoint = new EndpointHealth(server.Address, dsync);
+            var problem = await Peers.TryStoreAsync(store with { Tls = StoreTlsMode.Implicit }, StoreService.Http, endpoint, _report.Stop);
+            Note(store, "dsync", endpoint, problem);
+        }
+
+        if (server.Upkeep.Doveadm is { } port)
+        {
+            var address = new UriBuilder(Uri.UriSchemeHttps, server.Address, port).Uri;
+            var password = PasswordFile.Read(_config.Admin.DoveadmPasswordFile);
+            var doveadm = new Doveadm(_clients.ForDoveadm(store.Id, address), store.Id, password, new(), TimeProvider.System);
+            await _report.TryAsync(
+                $"store {store.Id}: doveadm at {address.Authority}", "Give that Dovecot the lines 'For moves' of docs/dovecot.md.",
+                async limit =>
+                {
+                    await doveadm.VersionAsync(limit);
+                    return null;
+                });
+        }
+    }
+
+    private void Note(StoreNode store, string service, EndpointHealth endpoint, ProbeProblem? problem) =>
+        _report.Add($"store {store.Id}: {service} at {endpoint}", problem?.Text, TrialReport.AdviceFor(problem, endpoint));
+}

@@ -1,0 +1,64 @@
+using MailProxy.Moves.Locating;
+using MailProxy.Moves.Stores;
+using MailProxy.Operations.Locating;
+using MailProxy.Routing.Consul.Setup;
+
+namespace MailProxy.Setup.Registering;
+
+/// <summary>Finds why a store or a server is still needed. Each such method returns sentences for the operator, or null.</summary>
+internal sealed class RemainingUses(ClusterView cluster, TextWriter output)
+{
+    private static readonly TimeSpan RoutesPatience = TimeSpan.FromSeconds(30);
+
+    public async Task<string?> OfStoreAsync(string id, CancellationToken stop)
+    {
+        await RoutingReadiness.WaitAsync(cluster.Routing, RoutesPatience, output, cluster.Time, stop);
+        if (StoreCatalog.RoutesTo(id, (RoutingService)cluster.Routing) is { Count: > 0 } routes)
+        {
+            return $"Routes lead to {id} ({string.Join(", ", routes)}). Move its users first: mailproxy stores drain, or domain move.";
+        }
+
+        // This comes first, because no mail can be fetched from a store that is offline.
+        if (await FindMailAsync(id, stop) is { } doubt)
+        {
+            return doubt;
+        }
+
+        // Proxies use a vanished store for another hour unless it is offline, so a forgotten home would show only then.
+        if (!await IsSetOfflineAsync(id, stop))
+        {
+            return $"Homes in the directory may name {id}. Run 'mailproxy stores offline {id}' first, and see that nobody misses it.";
+        }
+
+        return null;
+    }
+
+    /// <summary>For one of several servers, which have the same mail.</summary>
+    public async Task<string?> OfServerAsync(string id, string node, CancellationToken stop)
+    {
+        var listing = (await cluster.Proxies.Servers!.ListAsync(stop)).FirstOrDefault(one => one.Store == id);
+        var isIdle = listing is { IsSpreadFree: true }
+            || (listing is { Epoch: not null } && listing.Servers.Any(one => one.Name == node && one.Places == 0));
+        return isIdle ? null : $"{node} may serve users. Run 'mailproxy servers drain {id} {MoveApi.ShellWord.Of(node)}' first.";
+    }
+
+    public async Task<bool> IsSetOfflineAsync(string id, CancellationToken stop) =>
+        (await cluster.Proxies.Consul!.StoresAsync(stop)).Any(store => store.Id == id && store.Operator == StoreState.Offline);
+
+    // No later search asks this store, so mail that reached it after a move would never be found.
+    private async Task<string?> FindMailAsync(string id, CancellationToken stop)
+    {
+        await using var context = cluster.OpenMoves(OperationCommand.Operator);
+        await context.StartAsync(stop);
+        if (context.NodeOf(id) is not { } store || StoreKinds.Of(store) == Moves.Stores.StoreKind.Imap)
+        {
+            return $"{id} cannot tell whether it has mail that users lack. Look for that with 'mailproxy locate --all --log-in', and set it offline.";
+        }
+
+        var locator = new Locator(context, LocateLogins.AtOwnStore);
+        var search = new Search(context, locator, new(false, new LocateRequest().Rate), line => output.WriteLine(LocationText.InBrief(line)));
+        var end = await search.RunAsync(stop);
+        output.WriteLine(LocationText.InBrief(end));
+        return end.Done ? null : $"{id} may have mail that users lack. Fetch it while the store is online, until 'mailproxy locate --all' finds all right.";
+    }
+}

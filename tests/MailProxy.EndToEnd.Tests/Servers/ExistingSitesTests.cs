@@ -1,0 +1,27 @@
+using System.Diagnostics;
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.EndToEnd.Tests.Shipped;
+using MailProxy.Routing.Tests.Contract;
+using MailProxy.Testing;
+using Xunit;
+
+namespace MailProxy.EndToEnd.Tests.Servers;
+
+/// <summary>The short form of <c>tests/existing-sites</c>.</summary>
+[Trait(Tier.Name, Tier.Servers)]
+public sealed class ExistingSitesTests
+{
+    [Theory, InlineData("passwords"), InlineData("split"), InlineData("standby"), InlineData("domains"), InlineData("balancers")]
+    public async Task The_proxies_fit_what_a_site_has(string part)
+    {
+        ForeignProgram.Require("dovecot", "postfix", "saslpasswd2", "haproxy", "keepalived", "curl", "python3", "openssl", "unshare", "nsenter", "ip");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
+        Assert.SkipUnless(System.IO.Directory.Exists(ShippedFile.Path("TestResults", "cyrus")), "needs Cyrus: run tests/install");
+        Assert.SkipWhen(ConsulProcess.Binary is null, "needs a real Consul: set CONSUL_BINARY, or put consul into PATH");
+        var start = new ProcessStartInfo(ShippedFile.Path("tests", "existing-sites"), [part, "--small"]);
+        start.Environment["CONSUL_BINARY"] = ConsulProcess.Binary;
+
+        await using var script = new WatchedProcess(start);
+        Assert.True(await script.ExitAsync(TimeSpan.FromMinutes(8)) == 0, script.Output);
+    }
+}
