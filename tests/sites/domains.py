@@ -1,0 +1,104 @@
+"""Three Dovecots on one folder. In each domain a reader has the owner's INBOX open, through kills and drains."""
+import argparse
+import contextlib
+import random
+import time
+
+from cluster import Cluster, dovecot_lines, require, table_of
+from servers import PASSWORD, PORTS, blocks, consul, wait_for
+from traffic import Traffic, require_all_there, session
+
+SERVERS = ["mail-1", "mail-2", "mail-3"]
+DOMAINS = [f"d{number}.example" for number in range(6)]
+SHARING = """
+mail_plugins = acl
+protocol imap {
+  mail_plugins = $mail_plugins imap_acl
+}
+plugin {
+  acl = vfile
+}
+namespace inbox {
+  inbox = yes
+  separator = /
+}
+namespace {
+  type = shared
+  separator = /
+  prefix = shared/%%u/
+  location = maildir:%%h/Maildir
+}
+"""
+
+
+def start(site: Cluster, name: str) -> None:
+    lines = SHARING + dovecot_lines() + blocks("dovecot.md", "On shared storage")[0]
+    site.start_dovecot(name, f"{lines}imap_id_send = name {name}\n", mail="storage")
+
+
+def register(site: Cluster, spread: str) -> None:
+    for name in SERVERS:
+        site.register_server("shared", name, PORTS | {"spread": spread})
+
+
+def has_places(name: str) -> bool:
+    return "places" in table_of("shared").get(name, {})
+
+
+def domain_of(user: str) -> str:
+    return user.split("@")[1]
+
+
+def folder_of(user: str) -> str:
+    return f"shared/owner@{domain_of(user)}/INBOX" if user.startswith("reader") else "INBOX"
+
+
+def disturb(site: Cluster, traffic: Traffic, name: str, how: str) -> None:
+    if how == "kill":
+        site.kill(name)
+    else:
+        site.must_run("servers", "drain", "shared", name)
+    wait_for(f"the places to leave {name}", lambda: not has_places(name))
+    emptied = time.monotonic()
+    wait_for("the users' sessions", lambda: traffic.are_all_served(emptied))
+    if how == "kill":
+        start(site, name)
+    else:
+        site.must_run("servers", "online", "shared", name)
+    wait_for(f"the places to return to {name}", lambda: has_places(name))
+
+
+def run(site: Cluster, options: argparse.Namespace) -> None:
+    for name in SERVERS:
+        start(site, name)
+    for domain in DOMAINS:
+        consul(f"kv/mailproxy/domains/{domain}", "shared")
+    register(site, "one")
+    for number in range(2):
+        site.start_proxy(number, {
+            "Directory": {"Provider": "static", "Static": {"Password": "{PLAIN}" + PASSWORD, "Domains": DOMAINS}},
+            "Routing": {"Servers": {"PlacesPerSecond": 1000}}})
+
+    # As at a site that turns the spread on later.
+    wait_for("the first table", lambda: all(map(has_places, SERVERS)))
+    for domain in DOMAINS:
+        with session(f"owner@{domain}") as imap:
+            imap.select()
+            require(imap.setacl("INBOX", f"reader@{domain}", "lrws")[0] == "OK", "the INBOX cannot be shared")
+    register(site, "domain")
+    wait_for("the new spread", lambda: '"spread":"domain"' in consul("kv/mailproxy/places/shared?raw"))
+
+    rolls = random.Random(options.seed)
+    steps = ["kill", "drain"] * (1 if options.small else 6)
+    users = [f"{name}@{domain}" for domain in DOMAINS for name in ("owner", "reader")]
+    with contextlib.closing(Traffic(users, "m", folder_of)) as traffic:
+        for how in steps:
+            now = time.monotonic()
+            wait_for("the users' sessions", lambda since=now: traffic.are_all_served(since))
+            disturb(site, traffic, rolls.choice(sorted(traffic.servers_since(now))), how)
+    traffic.require_one_server(domain_of)
+    require_all_there(traffic.acknowledged)
+    require(len({stay.server for stay in traffic.stays}) > 1, "all domains were on one server")
+    code, output = site.run("user", "move", users[0], "shared", "--server", "mail-1")
+    require(code == 1 and "spread" in output, f"one user could leave the domain's server: {output}")
+    print(f"{len(steps)} kills and drains, {len(traffic.stays)} sessions: no owner and reader were on different servers.")
