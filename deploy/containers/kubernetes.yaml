@@ -1,5 +1,6 @@
-# Three proxies behind a load balancer. deploy/README.md says what to change, and which secrets they need.
-# If the pods have IPv6, give each listener "Address": "::", and set Http:Admin to "[::]:8081".
+# Three proxies behind a load balancer. deploy/README.md says what to change, which secrets they need, and the values for Consul's Helm chart.
+# That chart installs the agents at HOST_IP only with client.enabled=true.
+# If the pods have IPv6, give each listener and the section Admin "Address": "::", and set Http:Admin to "[::]:8081".
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -15,10 +16,14 @@ data:
       ],
       "Tls": { "Certificate": "tls/tls.crt", "Key": "tls/tls.key" },
       "Directory": { "Provider": "file", "File": { "Path": "secrets/users.json" } },
-      "Consul": { "Address": "[${HOST_IP}]:8500" },
+      "Consul": { "Address": "https://[${HOST_IP}]:8501", "CaFile": "secrets/consul-ca.pem", "TokenFile": "secrets/consul.token" },
       "Routing": { "LastGood": { "File": "/var/lib/mailproxy/routing.json" } },
       "Stores": { "Login": "master", "MasterUser": "mailproxy", "MasterPasswordFile": "secrets/master.password" },
       "Http": { "Admin": "0.0.0.0:8081" },
+      "Admin": {
+        "Address": "0.0.0.0", "Port": 8083, "Url": "https://${POD_NAME}.mailproxy-admin.${POD_NAMESPACE}.svc:8083",
+        "TokenFile": "secrets/admin.token", "Certificate": "admin/tls.crt", "Key": "admin/tls.key", "Authorities": "admin/ca.crt"
+      },
       "Drain": { "Deadline": "2m" },
       "Log": { "Format": "json" }
     }
@@ -30,7 +35,7 @@ kind: StatefulSet
 metadata:
   name: mailproxy
 spec:
-  serviceName: mailproxy
+  serviceName: mailproxy-admin
   replicas: 3
   podManagementPolicy: Parallel
   minReadySeconds: 10
@@ -61,6 +66,7 @@ spec:
           image: mailproxy
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             - {name: HOST_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
           ports:
@@ -68,6 +74,7 @@ spec:
             - {name: imaps, containerPort: 993}
             - {name: submission, containerPort: 587}
             - {name: health, containerPort: 8081}
+            - {name: admin, containerPort: 8083}
           readinessProbe:
             httpGet: {path: /readyz, port: health}
             periodSeconds: 2
@@ -104,8 +111,16 @@ spec:
                   name: mailproxy-tls
                   items: [{key: tls.crt, path: tls/tls.crt}, {key: tls.key, path: tls/tls.key}]
               - secret:
+                  name: mailproxy-admin
+                  items: [{key: tls.crt, path: admin/tls.crt}, {key: tls.key, path: admin/tls.key}, {key: ca.crt, path: admin/ca.crt}]
+              - secret:
                   name: mailproxy
-                  items: [{key: users.json, path: secrets/users.json}, {key: master.password, path: secrets/master.password}]
+                  items:
+                    - {key: users.json, path: secrets/users.json}
+                    - {key: master.password, path: secrets/master.password}
+                    - {key: admin.token, path: secrets/admin.token}
+                    - {key: consul.token, path: secrets/consul.token}
+                    - {key: consul-ca.pem, path: secrets/consul-ca.pem}
         - {name: temporary, emptyDir: {}}
   volumeClaimTemplates:
     - metadata: {name: state}
@@ -127,6 +142,19 @@ spec:
     - {name: imap, port: 143}
     - {name: imaps, port: 993}
     - {name: submission, port: 587}
+---
+# Gives each pod the name in its Admin:Url, inside the cluster only. A certificate cannot name a pod's address, which changes.
+apiVersion: v1
+kind: Service
+metadata:
+  name: mailproxy-admin
+spec:
+  clusterIP: None
+  # Commands must also reach a proxy that is drained or has a problem.
+  publishNotReadyAddresses: true
+  selector: {app: mailproxy}
+  ports:
+    - {name: admin, port: 8083}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
