@@ -16,10 +16,32 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: [mistakes, mistakes --real, move-chaos, dovecot-chaos, server-chaos, full-servers, pair-chaos, store-damage, store-kills, quiet-peers, night]
+        script: [mistakes, mistakes --real, moving-in, move-chaos, dovecot-chaos, server-chaos, full-servers, existing-sites, pair-chaos, store-damage, store-kills, quiet-peers, night, kubernetes,
+          'new-cluster "$(deploy/deb/build)"']
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/prepare
       - run: tests/install --yes
+      # Some scripts look for Consul only in PATH.
+      - run: echo "$PWD/TestResults/consul/bin" >>"$GITHUB_PATH"
       - run: dotnet build -c Release -p:RestoreLockedMode=true
       - run: tests/${{ matrix.script }}
+  # The other jobs take conda-forge's Consul, which is the oldest that MailProxy supports.
+  newest-consul:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    container:
+      image: buildpack-deps:bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/prepare
+      - uses: ./.github/actions/newest-consul
+      - run: tests/run --servers --yes Routing EndToEnd
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: newest-consul-results
+          path: |
+            TestResults/servers/*.log
+            TestResults/servers/*.xml

@@ -1,0 +1,116 @@
+# The manual as a web site. deploy/manual/build builds it.
+site_name: MailProxy
+site_description: The manual of MailProxy, a proxy in front of several mail servers
+site_url: !ENV MANUAL_URL
+site_dir: dist/manual
+use_directory_urls: false
+
+theme:
+  name: material
+  font: false # The theme would load its fonts from Google.
+  icon:
+    logo: material/email-fast-outline
+  features: [navigation.tabs, navigation.sections, navigation.footer, content.code.copy, search.highlight]
+  palette:
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+
+extra_css: [site.css]
+
+plugins:
+  - search:
+      separator: '[\s\-,:/()\[\]"]+' # With the colon, SessionAge finds Limits:SessionAge.
+
+hooks:
+  - deploy/manual/outside_links.py
+  - deploy/manual/lists.py
+
+markdown_extensions:
+  - sane_lists
+  - pymdownx.escapeall
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc:
+      permalink: true
+      slugify: !!python/object/apply:pymdownx.slugs.slugify { kwds: { case: lower } } # the same anchors as on GitHub
+
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+
+not_in_nav: /repository/
+
+nav:
+  - Start:
+      - Overview: index.md
+      - tour.md
+      - first-proxy.md
+      - cluster.md
+      - install.md
+      - Coming from elsewhere:
+          - from-nginx.md
+          - from-director.md
+          - moving-in.md
+  - Concepts:
+      - concepts.md
+      - routing.md
+      - security.md
+      - glossary.md
+  - Tasks:
+      - Run:
+          - operations.md
+          - moving-users.md
+          - old-copies.md
+          - pins.md
+          - upgrades.md
+      - Set up:
+          - consul.md
+          - directory.md
+          - tls.md
+          - mail-in.md
+          - http.md
+          - Balancers, containers and systemd: repository/deploy/README.md
+          - sizing.md
+      - Mail servers:
+          - stores.md
+          - dovecot.md
+          - dovecot-2.4.md
+          - shared-storage.md
+          - standby.md
+      - The reference store:
+          - Engines: store-engines.md
+          - Backup and quota: store-care.md
+          - Standby: store-standby.md
+          - Archive: store-archive.md
+  - Troubleshooting:
+      - runbooks.md
+      - locate.md
+      - after-a-disaster.md
+      - store-repair.md
+  - Reference:
+      - commands.md
+      - settings.md
+      - admin-api.md
+      - telemetry.md
+      - telemetry-reference.md
+      - performance.md
+      - repository/CHANGELOG.md
+      - The reference store:
+          - IMAP: store-imap.md
+          - Sieve: store-sieve.md
+          - Files on disk: store-layout.md
+  - Development:
+      - repository/CONTRIBUTING.md
+      - develop/architecture.md
+      - develop/sessions.md
+      - develop/relay.md
+      - develop/moves.md
+      - develop/store-recovery.md
+      - develop/mistakes.md
+      - develop/decisions.md
+      - repository/bench/README.md
+      - repository/SECURITY.md
