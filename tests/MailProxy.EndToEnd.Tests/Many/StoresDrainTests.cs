@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MailKit;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
@@ -142,15 +143,20 @@ public sealed class StoresDrainTests
     {
         await cluster.DeliverAsync(user, "torn-at-1");
         await cluster.PutAsync($"users/{user}", "store-2");
-        await UntilAsync(cluster, user, []);
+        await SeeAtAsync(cluster, user, "store-2", []);
         await cluster.DeliverAsync(user, "torn-at-2");
         await cluster.PutAsync($"users/{user}", null);
-        await UntilAsync(cluster, user, ["torn-at-1"]);
+        await SeeAtAsync(cluster, user, "store-1", ["torn-at-1"]);
     }
 
-    // Polls, because the proxy applies a changed route a moment later.
-    private static async Task UntilAsync(ManyCluster cluster, string user, string[] ids)
+    // The proxy applies a changed route a moment later, and ends a session that is open then. So its route is awaited first.
+    private static async Task SeeAtAsync(ManyCluster cluster, string user, string store, string[] ids)
     {
-        await Eventually.TrueAsync(async () => (await cluster.IdsAsync(user)).SequenceEqual(ids));
+        await Eventually.TrueAsync(async () =>
+        {
+            var why = JsonNode.Parse(await cluster.PrintAsync("user", "why", user, "--no-locate", "--json"))!;
+            return (string?)why["nodes"]![0]!["route"]!["store"] == store;
+        });
+        Assert.Equal(ids, await cluster.IdsAsync(user));
     }
 }

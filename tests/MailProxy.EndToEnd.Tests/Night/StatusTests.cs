@@ -54,7 +54,7 @@ public sealed class StatusTests
         Assert.Equal(["pin"], await cluster.IdsAsync(pinned));
 
         await cluster.Consul.DeleteAsync($"users/{pinned}");
-        await Eventually.TrueAsync(async () => (await cluster.IdsAsync(pinned)).Count == 0, everyMilliseconds: 200);
+        await SeePinGoneAsync(cluster, pinned);
         await SeeAsync(night, null);
     }
 
@@ -78,9 +78,16 @@ public sealed class StatusTests
 
         // Routes that were given up call for a search. This test is about the proxy, so it takes the request back.
         await Eventually.TrueAsync(async () => await cluster.Consul.ReadAsync("proxies/.rewound") != "");
-        await Eventually.TrueAsync(async () => (await cluster.IdsAsync(pinned)).Count == 0, everyMilliseconds: 200);
+        await SeePinGoneAsync(cluster, pinned);
         await cluster.Consul.DeleteAsync("proxies/.rewound");
         await SeeAsync(night, null);
+    }
+
+    // The route is awaited first, because the proxy ends a session that is open while its route changes.
+    private static async Task SeePinGoneAsync(InstalledCluster cluster, string user)
+    {
+        await Eventually.TrueAsync(async () => await cluster.StoreOfAsync(user) == "store-1", everyMilliseconds: 200);
+        Assert.Empty(await cluster.IdsAsync(user));
     }
 
     private static async Task SeeAsync(NightCluster night, Fault? fault)
