@@ -47,6 +47,37 @@ public sealed class FaultShareTests : IAsyncDisposable
     public void One_users_broken_mailbox_is_no_problem_of_the_store() =>
         Assert.Equal([""], Run(_proxy.Node.Traffic.Of("store-1").Mail, seconds: 200, attempt => attempt % 2 == 0 ? "alice" : null).Distinct());
 
+    [Theory]
+    [InlineData(10, "user#@example.org", 200, "store_bounces")]
+    [InlineData(10, "user#@example.org", 11, "store_bounces")]
+    [InlineData(10, "user#@example.org", 10, "")]
+    [InlineData(10, "user+#@example.org", 200, "")]
+    [InlineData(50, "user#@example.org", 200, "")]
+    [InlineData(1, "user#@example.org", 2, "store_bounces")]
+    public void A_store_that_denies_its_former_users_is_a_problem_unless_they_are_a_few_closed_accounts(
+        int oneOf, string address, int users, string kind)
+    {
+        var store = _proxy.Node.Traffic.Of("store-1");
+        for (var attempt = 1; attempt <= 1_000; attempt++)
+        {
+            if (attempt % oneOf == 0)
+            {
+                var user = address.Replace("#", $"{attempt / oneOf % users}", StringComparison.Ordinal);
+                store.Deny(_proxy.Time.GetUtcNow(), "550 5.1.1 No such user", user);
+            }
+            else
+            {
+                store.TakeMail();
+            }
+
+            _proxy.Pass(0.2);
+            _proxy.Kinds();
+        }
+
+        Assert.Equal(kind, _proxy.Kinds());
+        Assert.Equal("", Run(store.DeniedUsers, seconds: 20, _ => null)[^1]);
+    }
+
     [Fact]
     public void A_milter_that_is_skipped_is_a_problem_only_while_it_is_configured()
     {

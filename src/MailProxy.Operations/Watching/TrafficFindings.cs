@@ -18,9 +18,7 @@ internal sealed class TrafficFindings(TrafficTally traffic, WatchOptions options
         Failing(tally.Mail, StoreDefersMail, StoreDefersSomeMail, store),
         Failing(tally.UnknownUsers, StoreLacksUsers, StoreLacksUsers, store),
         Failing(tally.Bounces, StoreBounces, StoreBounces, store),
-
-        // Closed accounts get such answers too, so it takes a large share.
-        Of(tally.DeniedUsers.Share(now, options.LeastFaults, options.RefusedUsersPercent), StoreBounces, store, "failed"),
+        Denying(tally, store),
         Slow(tally.SlowMail, StoreSlowMail, store),
     ];
 
@@ -67,6 +65,14 @@ internal sealed class TrafficFindings(TrafficTally traffic, WatchOptions options
         var (share, run) = (watch.Share(now, options.LeastFaults, options.FaultPercent), watch.Run(now));
         var isTotal = run is not null && (share is null || 2L * run.Count > share.Faults);
         return isTotal ? Of(run, all, subject, "failures") : Of(share, some, subject, "failed");
+    }
+
+    // Closed accounts get such answers too, so it takes many users or a large share.
+    private Finding? Denying(StoreTally tally, string store)
+    {
+        var areMany = options.LostUsers > 0 && tally.RecentlyDenied.Count(now) >= options.LostUsers;
+        var percent = areMany ? Math.Min(options.FaultPercent, options.RefusedUsersPercent) : options.RefusedUsersPercent;
+        return Of(tally.DeniedUsers.Share(now, options.LeastFaults, percent), StoreBounces, store, "failed");
     }
 
     private Finding? Slow(FaultWatch watch, ProblemKind kind, string subject) =>

@@ -39,7 +39,7 @@ internal static class MailFaults
         }
         else if (end is { Fate: MailFate.Refused, Recipient: { IsGuessable: true, IsKnown: true } })
         {
-            tally.DeniedUsers.Add(now, end.Detail, end.Recipient.Address, isUserSuspect: true);
+            tally.Deny(now, end.Detail, end.Recipient.Address);
         }
         else if (IsStoresBounce(end))
         {

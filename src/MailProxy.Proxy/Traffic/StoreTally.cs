@@ -1,3 +1,5 @@
+using MailProxy.Proxy.Accounts;
+
 namespace MailProxy.Proxy.Traffic;
 
 /// <summary>Counts the logins and the mail of one store since this node started. Thread-safe.</summary>
@@ -27,6 +29,9 @@ public sealed class StoreTally
     /// <summary>Where the directory takes every name: the store's "no such user" for somebody whom it has served before.</summary>
     public FaultWatch DeniedUsers { get; } = new();
 
+    /// <summary>Whom <see cref="DeniedUsers"/> was about.</summary>
+    public RecentUsers RecentlyDenied { get; } = new();
+
     /// <summary>Mail that the store refuses for good, although the mailbox is there and has room.</summary>
     public FaultWatch Bounces { get; } = new();
 
@@ -43,6 +48,13 @@ public sealed class StoreTally
     internal void Refuse(bool isTemporary) => Interlocked.Increment(ref isTemporary ? ref _failed : ref _refused);
 
     internal void Bounce() => Interlocked.Increment(ref _bounced);
+
+    internal void Deny(DateTimeOffset now, string detail, string address)
+    {
+        var user = SampledUser.WithoutDetail(address);
+        DeniedUsers.Add(now, detail, user, isUserSuspect: true);
+        RecentlyDenied.Add(now, user);
+    }
 
     internal void TakeMail()
     {

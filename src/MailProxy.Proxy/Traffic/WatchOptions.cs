@@ -27,7 +27,8 @@ public sealed class WatchOptions
 
     /// <summary>
     /// It is a problem if this share of the logins, in per cent, is of users who are refused at an address from which they have logged in before. With a
-    /// directory that takes every name, the same holds for the mail that a store refuses for users whom it has served before.
+    /// directory that takes every name, the same holds for the mail that a store refuses for users whom it has served before. If these are as many as
+    /// LostUsers, FaultPercent is enough.
     /// </summary>
     [Range(1, 100)]
     public int RefusedUsersPercent { get; set; } = 50;
