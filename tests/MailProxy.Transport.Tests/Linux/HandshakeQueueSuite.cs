@@ -1,14 +1,20 @@
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using MailProxy.Transport.Linux.Reactors;
 using MailProxy.Transport.Linux.Sockets;
 using MailProxy.Transport.Tls;
 using Xunit;
 
 namespace MailProxy.Transport.Tests.Linux;
 
-/// <summary>Many ClientHellos reach one reactor at the same moment.</summary>
+/// <summary>Many messages of TLS handshakes reach one reactor at the same moment.</summary>
 public abstract class HandshakeQueueSuite(bool mayRing) : TransportSuite(time => LinuxTransports.Create(time, mayRing, reactors: 1))
 {
     private const int Clients = 100;
+
+    private static readonly byte[] Command = "a NOOP\r\n"u8.ToArray();
 
     [Fact]
     public Task Other_work_is_done_between_the_handshakes_of_a_storm() => StormAsync(
@@ -38,6 +44,90 @@ public abstract class HandshakeQueueSuite(bool mayRing) : TransportSuite(time =>
             stop.Token);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_open_session_does_not_wait_for_handshakes_that_end_at_once_and_no_command_is_lost(bool clientsClose)
+    {
+        await using var listener = await Transport.BindAsync(NewEndPoint, default);
+        var settings = Authority.ServerSettings();
+        var (clients, accepted, handshakes) = (new List<HoldingStream>(), new List<LinuxConnection>(), new List<Task<TlsOutcome>>());
+        using var bystander = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await bystander.ConnectAsync(listener.EndPoint);
+        await using var session = (await listener.AcceptAsync())!;
+        var heard = session.Transport.Input.ReadAsync().AsTask();
+        try
+        {
+            while (clients.Count < Clients)
+            {
+                var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+                await socket.ConnectAsync(listener.EndPoint);
+                clients.Add(new(socket));
+                accepted.Add((LinuxConnection)(await listener.AcceptAsync())!);
+                handshakes.Add(accepted[^1].Tls.BecomeServerAsync(settings, default).AsTask());
+                await PrepareCommandAsync(clients[^1]);
+            }
+
+            var doneAtFirst = await WhenSomeAsync(
+                accepted[0].Reactor,
+                () =>
+                {
+                    clients.ForEach(client => client.Release(clientsClose));
+                    bystander.Send(Command);
+                },
+                () => heard.IsCompleted ? accepted.Count(connection => connection.Socket.Tls is not null) : 0);
+            Assert.InRange(doneAtFirst, 1, Clients / 2);
+            Assert.All(await Task.WhenAll(handshakes).WaitAsync(Patience), outcome => Assert.Equal(TlsOutcome.Done, outcome));
+            foreach (var connection in accepted)
+            {
+                var command = new byte[Command.Length];
+                await connection.Transport.Input.AsStream(leaveOpen: true).ReadExactlyAsync(command).AsTask().WaitAsync(Patience);
+                Assert.Equal(Command, command);
+            }
+        }
+        finally
+        {
+            clients.ForEach(client => client.Dispose());
+            accepted.ForEach(connection => connection.Abort());
+        }
+    }
+
+    // Runs an action on the reactor, and returns the first count above zero that the reactor has time to take.
+    private static async Task<int> WhenSomeAsync(Reactor reactor, Action begin, Func<int> count, Action? meanwhile = null)
+    {
+        var first = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await reactor.RunAsync(() =>
+        {
+            begin();
+            reactor.Post(Look, null);
+        });
+        return await first.Task.WaitAsync(Patience);
+
+        void Look(object? state)
+        {
+            if (count() is > 0 and var some)
+            {
+                meanwhile?.Invoke();
+                first.SetResult(some);
+                return;
+            }
+
+            reactor.Post(Look, null);
+        }
+    }
+
+    // In TLS 1.3, a client can send its first command right behind its last message of the handshake.
+    private async Task PrepareCommandAsync(HoldingStream client)
+    {
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy.CustomTrustStore.AddRange(Authority.Authorities);
+        await using var tls = new SslStream(client, leaveInnerStreamOpen: true);
+        await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = "localhost", CertificateChainPolicy = policy })
+            .WaitAsync(Patience);
+        Assert.Equal(SslProtocols.Tls13, tls.SslProtocol);
+        await tls.WriteAsync(Command);
+    }
+
     private static async Task<bool> IsAnsweredAsync(Socket client)
     {
         var recordType = new byte[1];
@@ -61,25 +151,10 @@ public abstract class HandshakeQueueSuite(bool mayRing) : TransportSuite(time =>
 
             var reactor = accepted[0].Reactor;
             var handshakes = accepted.ConvertAll(connection => connection.Tls.BecomeServerAsync(settings, stop).AsTask());
-            var first = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
-            await reactor.RunAsync(() =>
-            {
-                clients.ForEach(client => client.Send(RawHello.Of(0x0303, RawHello.ForEcdsa)));
-                reactor.Post(Look, null);
-            });
-            await check(new(clients, handshakes, await first.Task.WaitAsync(Patience, CancellationToken.None)));
-
-            void Look(object? state)
-            {
-                if (clients.Count(client => client.Available > 0) is > 0 and var answered)
-                {
-                    meanwhile(clients);
-                    first.SetResult(answered);
-                    return;
-                }
-
-                reactor.Post(Look, null);
-            }
+            var answeredAtFirst = await WhenSomeAsync(
+                reactor, () => clients.ForEach(client => client.Send(RawHello.Of(0x0303, RawHello.ForEcdsa))),
+                () => clients.Count(client => client.Available > 0), () => meanwhile(clients));
+            await check(new(clients, handshakes, answeredAtFirst));
         }
         finally
         {
@@ -89,4 +164,31 @@ public abstract class HandshakeQueueSuite(bool mayRing) : TransportSuite(time =>
     }
 
     private sealed record Storm(List<Socket> Clients, List<Task<TlsOutcome>> Handshakes, int AnsweredAtFirst);
+
+    /// <summary>Sends the ClientHello, and keeps back all that follows.</summary>
+    private sealed class HoldingStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
+    {
+        private List<byte>? _held;
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            if (_held is null)
+            {
+                _held = [];
+                return base.WriteAsync(buffer, cancellationToken);
+            }
+
+            _held.AddRange(buffer.Span);
+            return ValueTask.CompletedTask;
+        }
+
+        public void Release(bool isEnd)
+        {
+            Socket.Send([.. _held!]);
+            if (isEnd)
+            {
+                Socket.Shutdown(SocketShutdown.Send);
+            }
+        }
+    }
 }

@@ -24,6 +24,11 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
     // that call.
     private const int MaxSend = 4 * 1024;
 
+    // Newer kernels bring only 20 completions in one call, and keep the others in order. After such a batch, the round fetches more, up to as many as with
+    // epoll. Otherwise an open session would wait for the queued handshakes of a whole round for every 20 events before its own.
+    private const int FullBatch = 16;
+    private const int MaxPerRound = 256;
+
     private readonly Ring _ring = new();
     private readonly RingOutbox _outbox = new();
 
@@ -248,13 +253,11 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
     {
         Enter(mayBlock ? 1u : 0);
         reactor.OnAwake();
-        for (var left = _ring.CompletionCount; left > 0; left--)
+        var batch = DispatchAll();
+        for (var total = batch; batch >= FullBatch && total < MaxPerRound; total += batch)
         {
-            var completion = _ring.Take();
-            if (completion.UserData < Cancellation)
-            {
-                Dispatch(completion);
-            }
+            Enter(0);
+            batch = DispatchAll();
         }
     }
 
@@ -321,6 +324,22 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
     private static RingWait WaitOf(in RingCompletion completion) => (RingWait)(completion.UserData >> WaitShift);
 
     private static ulong Key(ulong number, RingWait wait) => number | ((ulong)wait << WaitShift);
+
+    // Returns the number of completions.
+    private uint DispatchAll()
+    {
+        var count = _ring.CompletionCount;
+        for (var left = count; left > 0; left--)
+        {
+            var completion = _ring.Take();
+            if (completion.UserData < Cancellation)
+            {
+                Dispatch(completion);
+            }
+        }
+
+        return count;
+    }
 
     private void Dispatch(RingCompletion completion)
     {

@@ -1,14 +1,11 @@
 namespace MailProxy.Transport.Linux.OpenSsl;
 
 /// <summary>
-/// Answers the ClientHellos of a storm in order, a few in each round of a reactor. So open sessions and logins that have begun stay quick. A turn ends with the
-/// answer, so a slow or silent client holds none. Only the reactor's thread may use the queue.
+/// Answers the handshake messages of a storm in order, a few in each round of a reactor. So open sessions and logins that have begun stay quick. A turn ends
+/// with the answer, so a slow or silent client holds none. Only the reactor's thread may use the queue.
 /// </summary>
-internal sealed class HandshakeQueue(Reactor reactor)
+internal sealed class HandshakeQueue(Reactor reactor, int leastPerRound)
 {
-    // Few, because each answer needs a key exchange, during which the thread's other sessions wait.
-    private const int LeastPerRound = 8;
-
     private readonly Queue<TlsHandshake> _waiting = new();
     private int _round;
     private int _answered;
@@ -20,7 +17,7 @@ internal sealed class HandshakeQueue(Reactor reactor)
         if (_waiting.Count == 0)
         {
             (_round, _answered) = (reactor.Turn, _round == reactor.Turn ? _answered + 1 : 1);
-            if (_answered <= LeastPerRound)
+            if (_answered <= leastPerRound)
             {
                 return true;
             }
@@ -45,7 +42,7 @@ internal sealed class HandshakeQueue(Reactor reactor)
         var until = began + ((began - _pausedAt) / 4);
         try
         {
-            for (var answered = 0; (answered < LeastPerRound || reactor.Time.GetTimestamp() < until) && _waiting.TryDequeue(out var handshake);)
+            for (var answered = 0; (answered < leastPerRound || reactor.Time.GetTimestamp() < until) && _waiting.TryDequeue(out var handshake);)
             {
                 answered += handshake.TakeTurn() ? 1 : 0;
             }

@@ -9,6 +9,7 @@ internal sealed class TlsHandshake(
     private OpenSslSession? _session;
     private bool _isDone;
     private bool _needsTurn;
+    private bool _hasBegun;
 
     /// <summary>OpenSSL's reason for a failed handshake; null if OpenSSL reported none.</summary>
     public OpenSslFault? Fault { get; private set; }
@@ -43,17 +44,12 @@ internal sealed class TlsHandshake(
             return;
         }
 
-        if (_needsTurn && socket.HasArrivals)
+        if (_needsTurn && socket.HasArrivals && !Admit())
         {
-            _needsTurn = false;
-            if (!connection.Reactor.Handshakes.Admit(this))
-            {
-                connection.Tls.HasHello = true;
-                socket.WatchPeer();
-                return;
-            }
+            return;
         }
 
+        _hasBegun |= socket.HasArrivals;
         if (_session!.Handshake(out var fault) is { } outcome)
         {
             Fault = fault;
@@ -62,10 +58,11 @@ internal sealed class TlsHandshake(
         }
 
         connection.Tls.HasHello = _session.HasSpoken;
+        _needsTurn = _session.IsServer;
         socket.WaitToRead(this, RingBuffers.Size);
     }
 
-    /// <summary>Answers the ClientHello that has waited. Returns false if that has become needless.</summary>
+    /// <summary>Answers the message that has waited. Returns false if that has become needless.</summary>
     public bool TakeTurn()
     {
         if (_isDone)
@@ -73,8 +70,8 @@ internal sealed class TlsHandshake(
             return false;
         }
 
-        // A client that sends nothing more cannot finish the handshake.
-        if (connection.Socket.IsEndReported)
+        // A client that sends nothing after its hello cannot finish the handshake. After its last message, it may have sent commands.
+        if (!_hasBegun && connection.Socket.IsEndReported)
         {
             End(TlsOutcome.Aborted);
             return false;
@@ -82,6 +79,25 @@ internal sealed class TlsHandshake(
 
         OnReady();
         return true;
+    }
+
+    // Returns false if the handshake waits for TakeTurn.
+    private bool Admit()
+    {
+        _needsTurn = false;
+        if (_hasBegun)
+        {
+            return connection.Reactor.LaterFlights.Admit(this);
+        }
+
+        if (connection.Reactor.Hellos.Admit(this))
+        {
+            return true;
+        }
+
+        connection.Tls.HasHello = true;
+        connection.Socket.WatchPeer();
+        return false;
     }
 
     private void Start()

@@ -97,7 +97,11 @@ internal sealed unsafe class Reactor : IDisposable
 
     public RecordBuffers Records { get; } = new();
 
-    public HandshakeQueue Handshakes => field ??= new(this);
+    /// <summary>ClientHellos. Few in a round, because each needs a key exchange, during which the thread's other sessions wait.</summary>
+    public HandshakeQueue Hellos => field ??= new(this, leastPerRound: 8);
+
+    /// <summary>The clients' later messages, which cost tickets and the start of a session. They must not pile up behind the hellos.</summary>
+    public HandshakeQueue LaterFlights => field ??= new(this, leastPerRound: 16);
 
     /// <summary>The synchronization context that continues awaits on this thread.</summary>
     public SynchronizationContext Context { get; }
