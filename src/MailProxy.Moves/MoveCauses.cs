@@ -17,6 +17,7 @@ internal static class MoveCauses
     public const string Queue = "queue";
     public const string Quota = "quota";
     public const string Rights = "rights";
+    public const string RulesFollow = "rules-follow";
     public const string Scripts = "scripts";
     public const string Separator = "separator";
     public const string Sharing = "sharing";

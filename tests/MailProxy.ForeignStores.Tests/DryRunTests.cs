@@ -79,6 +79,37 @@ public sealed class DryRunTests
     }
 
     [Fact]
+    public async Task The_summary_keeps_rules_that_follow_their_folders_apart_from_scripts_that_need_work()
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Reference);
+        (rig.Old.Prefix, rig.Old.Separator) = ("INBOX.", '.');
+        rig.Users.Known = [Alice, "bob@example.org"];
+        rig.Old.Deliver("bob@example.org", "x");
+        foreach (var (user, script) in new[] { (Alice, Script), ("bob@example.org", "require \"unheard-of\";") })
+        {
+            rig.Old.Disk[user] = rig.Old.Disk[user] with { Scripts = new(UserScripts.None.Texts.Add("main", script), "main") };
+        }
+
+        var output = await rig.DoAsync(new MoveDomainRequest { Domain = "example.org", Store = "new", DryRun = true, Parallel = 1 });
+
+        Assert.Contains($"  rules-follow: 1 users can move ({Alice})", output);
+        Assert.Contains("  scripts: 1 users can move (bob@example.org)", output);
+    }
+
+    [Fact]
+    public async Task A_new_dovecot_without_pop3_is_named_by_the_dry_run_and_by_the_move()
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        rig.New.Meta.Remove("pop3");
+        await rig.RegisterAsync(rig.New);
+
+        Assert.Matches("new registers no port for POP3.*--accept-new-uidls", await rig.DoAsync(DryRun));
+        Assert.Matches("new registers no port for POP3.*--accept-new-uidls", await rig.FailAsync(Move));
+
+        await rig.DoAsync(Move with { AcceptNewUidls = true });
+    }
+
+    [Fact]
     public async Task A_script_that_managesieve_does_not_list_moves_too()
     {
         await using var rig = await StartAsync(Kind.Mdbox, Kind.Reference);

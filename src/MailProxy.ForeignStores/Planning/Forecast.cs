@@ -118,7 +118,8 @@ internal sealed class Forecast(MoveRecord move, Account source, ICopyTarget targ
         var followed = new ScriptPlan(scripts, plan, copy: null, sieve);
         if (NameFirst(followed.Changed.ConvertAll(rule => $"{rule}")) is { } changed)
         {
-            _notes.Add(new(MoveCauses.Scripts, target.TakesScripts
+            var cause = target.TakesScripts ? MoveCauses.RulesFollow : MoveCauses.Scripts;
+            _notes.Add(new(cause, target.TakesScripts
                 ? $"These rules get the folders' new names, and each script's original is kept: {changed}."
                 : $"These rules will miss their folders, and cannot be changed, because {move.To} registers no port for scripts: {changed}."));
         }
@@ -141,6 +142,11 @@ internal sealed class Forecast(MoveRecord move, Account source, ICopyTarget targ
         }
 
         const string Otherwise = "the move needs --accept-new-uidls, and mail programs that leave mail on the server fetch it again.";
+        if (!target.ProvesUidls)
+        {
+            return $"{move.To} registers no port for POP3, so its POP3 ids cannot be compared. Register that port. Otherwise {Otherwise}";
+        }
+
         try
         {
             // dsync needs no matching of ids and messages, which reads each header.

@@ -20,6 +20,8 @@ internal sealed class DovecotTarget(
 
     public bool TakesScripts => target.HasSieve;
 
+    public bool ProvesUidls => target.HasPop3;
+
     public bool IsCaughtUp { get; private set; }
 
     private DovecotFitness Fitness => field ??= new(source, target, doveadm, IsNative ? CopyWay.Dsync : CopyWay.Imapc);
@@ -113,7 +115,12 @@ internal sealed class DovecotTarget(
         // While the user works, either store may have messages that the other lacks. Ids that change do so for all messages of a kind.
         var both = await Task.WhenAll(source.ReadUidlsAsync(stop), target.ReadUidlsAsync(stop));
         var (lost, gained) = (both[0].Except(both[1]).Count(), both[1].Except(both[0]).Count());
-        return lost == 0 || (gained == 0 && target.HasPop3) ? null : $"{lost} of {both[0].Count} messages would get another POP3 id at {target.Node.Id}";
+        if (lost > 0 && !target.HasPop3)
+        {
+            return $"{target.Node.Id} registers no port for POP3, and {lost} messages may get another POP3 id there";
+        }
+
+        return lost == 0 || gained == 0 ? null : $"{lost} of {both[0].Count} messages would get another POP3 id at {target.Node.Id}";
     }
 
     public Task ActivateAsync(MoveRecord move, CancellationToken stop) => Task.CompletedTask;

@@ -9,6 +9,9 @@ internal interface ICopyTarget
     /// <summary>False if this process cannot write scripts there.</summary>
     bool TakesScripts { get; }
 
+    /// <summary>False if only POP3 could tell that the ids are kept, and the store has no such port.</summary>
+    bool ProvesUidls { get; }
+
     /// <inheritdoc cref="IStoreMover.IsCaughtUp"/>
     bool IsCaughtUp { get; }
 

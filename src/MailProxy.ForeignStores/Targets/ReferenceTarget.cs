@@ -32,6 +32,8 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
 
     public bool TakesScripts => true;
 
+    public bool ProvesUidls => true;
+
     public bool IsCaughtUp { get; private set; }
 
     public async Task<string?> FindObstacleAsync(MoveRecord move, CancellationToken stop) => await AskAsync(client => client.GetAsync(of.User, stop)) switch
