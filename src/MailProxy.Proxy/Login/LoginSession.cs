@@ -30,6 +30,7 @@ internal sealed class LoginSession(
             session.Trace = LoginTrace.Begin(session, services.TracedLogins, services.Time);
             using var attempt = read.Value;
             using var login = new UserLogin(session, services, served, deadline, attempt, store);
+            await session.Connection.TakeTurnAsync();
             var step = await login.AuthenticateAsync();
             if (relay is not null && step.Result == LoginResult.Authenticated && login.IsForRelay())
             {

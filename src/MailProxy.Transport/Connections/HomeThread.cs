@@ -9,6 +9,10 @@ public static class HomeThread
     public static ValueTask ReturnHomeAsync(this ConnectionContext connection) =>
         HomeOf(connection)?.ReturnAsync() ?? ValueTask.CompletedTask;
 
+    /// <summary>Await this before work that thousands of connections may begin at once, such as a login. See <see cref="IHomeThreadFeature.TakeTurnAsync"/>.</summary>
+    public static ValueTask TakeTurnAsync(this ConnectionContext connection) =>
+        HomeOf(connection)?.TakeTurnAsync() ?? ValueTask.CompletedTask;
+
     /// <summary>
     /// Continues on the thread pool if the caller is on the connection's thread. Call this method before waiting for the disk. On the connection's thread, such
     /// a wait would hold up all other connections of that thread. After this call, reads and writes complete on other threads, until

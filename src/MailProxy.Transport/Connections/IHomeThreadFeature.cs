@@ -17,4 +17,10 @@ public interface IHomeThreadFeature
 
     /// <summary>Returns a task that completes on the connection's thread. The task is already complete if the caller is on the connection's thread.</summary>
     ValueTask ReturnAsync();
+
+    /// <summary>
+    /// Completes at once, unless many connections of this thread ask at the same moment. These then go on in order, and the thread serves its other
+    /// connections in between. Await the task at once, on the thread that asked.
+    /// </summary>
+    ValueTask TakeTurnAsync() => ValueTask.CompletedTask;
 }

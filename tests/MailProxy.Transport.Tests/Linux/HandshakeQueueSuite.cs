@@ -2,9 +2,11 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using MailProxy.Transport.Connections;
 using MailProxy.Transport.Linux.Reactors;
 using MailProxy.Transport.Linux.Sockets;
 using MailProxy.Transport.Tls;
+using Microsoft.AspNetCore.Connections;
 using Xunit;
 
 namespace MailProxy.Transport.Tests.Linux;
@@ -89,6 +91,30 @@ public abstract class HandshakeQueueSuite(bool mayRing) : TransportSuite(time =>
         {
             clients.ForEach(client => client.Dispose());
             accepted.ForEach(connection => connection.Abort());
+        }
+    }
+
+    [Fact]
+    public async Task Work_that_asks_for_its_turn_is_done_in_order_with_other_work_in_between()
+    {
+        await using var listener = await Transport.BindAsync(NewEndPoint, default);
+        using var client = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await client.ConnectAsync(listener.EndPoint);
+        await using var connection = (LinuxConnection)(await listener.AcceptAsync())!;
+        var (done, logins) = (new List<int>(), new List<Task>());
+
+        var doneAtFirst = await WhenSomeAsync(
+            connection.Reactor, () => logins.AddRange(Enumerable.Range(0, 1_000).Select(LogInAsync)), () => done.Count);
+
+        Assert.InRange(doneAtFirst, 1, 100);
+        await Task.WhenAll(logins).WaitAsync(Patience);
+        Assert.Equal(Enumerable.Range(0, 1_000), done);
+
+        async Task LogInAsync(int number)
+        {
+            await ((ConnectionContext)connection).TakeTurnAsync();
+            Assert.True(connection.Reactor.IsCurrent);
+            done.Add(number);
         }
     }
 

@@ -25,7 +25,7 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
     private const int MaxSend = 4 * 1024;
 
     // Newer kernels bring only 20 completions in one call, and keep the others in order. After such a batch, the round fetches more, up to as many as with
-    // epoll. Otherwise an open session would wait for the queued handshakes of a whole round for every 20 events before its own.
+    // epoll. Otherwise an open session would wait for the queued work of a whole round for every 20 events before its own.
     private const int FullBatch = 16;
     private const int MaxPerRound = 256;
 

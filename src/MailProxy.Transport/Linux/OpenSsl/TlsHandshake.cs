@@ -2,7 +2,7 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 
 internal sealed class TlsHandshake(
     LinuxConnection connection, Func<LinuxSocket, OpenSslSession> create, Action<OpenSslSession> readResult, CancellationToken cancellationToken)
-    : IReadinessWaiter
+    : IReadinessWaiter, IRoundWork
 {
     private readonly Completion<TlsOutcome> _completion = new();
     private CancellationTokenRegistration _registration;

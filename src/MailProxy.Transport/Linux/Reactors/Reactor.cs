@@ -98,10 +98,13 @@ internal sealed unsafe class Reactor : IDisposable
     public RecordBuffers Records { get; } = new();
 
     /// <summary>ClientHellos. Few in a round, because each needs a key exchange, during which the thread's other sessions wait.</summary>
-    public HandshakeQueue Hellos => field ??= new(this, leastPerRound: 8);
+    public RoundQueue Hellos => field ??= new(this, leastPerRound: 8);
 
     /// <summary>The clients' later messages, which cost tickets and the start of a session. They must not pile up behind the hellos.</summary>
-    public HandshakeQueue LaterFlights => field ??= new(this, leastPerRound: 16);
+    public RoundQueue LaterFlights => field ??= new(this, leastPerRound: 16);
+
+    /// <summary>Sessions that are about to check a password.</summary>
+    public RoundQueue Logins => field ??= new(this, leastPerRound: 32);
 
     /// <summary>The synchronization context that continues awaits on this thread.</summary>
     public SynchronizationContext Context { get; }

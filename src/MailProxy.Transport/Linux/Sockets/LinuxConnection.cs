@@ -209,6 +209,8 @@ internal sealed class LinuxConnection : ConnectionContext, IHomeThreadFeature, I
 
     public ValueTask ReturnAsync() => Reactor.IsCurrent ? ValueTask.CompletedTask : new ValueTask(Reactor.Awaitable, 0);
 
+    public ValueTask TakeTurnAsync() => Reactor.IsCurrent ? Reactor.Logins.TakeTurnAsync() : ValueTask.CompletedTask;
+
     public ValueTask<int> ReceiveAsync(Memory<byte> target, CancellationToken cancellationToken) => Pipes.Reader.ReceiveAsync(target, cancellationToken);
 
     /// <summary>Runs an action on the reactor's thread: immediately if the caller is on that thread, otherwise soon.</summary>
