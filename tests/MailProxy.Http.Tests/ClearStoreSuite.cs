@@ -118,6 +118,7 @@ public abstract class ClearStoreSuite : HttpTierFixture
             var buffer = new byte[100];
             var received = await client.ReceiveAsync(buffer, CancellationToken.None).WaitAsync(Patience);
             Assert.Equal("hello", Encoding.ASCII.GetString(buffer, 0, received.Count));
+            Assert.Equal("WebSocket", Assert.Single(Tier.Requests(Alice)).Phase);
             client.Abort();
         }
 

@@ -27,7 +27,11 @@ internal sealed class RunningRequests : IDisposable
         return request;
     }
 
-    public void Remove(RunningRequest request) => _all.TryRemove(request, out _);
+    public void Remove(RunningRequest request)
+    {
+        _all.TryRemove(request, out _);
+        request.Finish();
+    }
 
     /// <param name="user">The user's name in the directory; null for the requests of all users.</param>
     public IReadOnlyList<AdminSession> List(string? user) =>
@@ -44,11 +48,7 @@ internal sealed class RunningRequests : IDisposable
 
     public void Dispose() => _router.Changed -= EndMoved;
 
-    private static int End(IEnumerable<RunningRequest> requests) => requests.Count(request =>
-    {
-        request.End();
-        return true;
-    });
+    private static int End(IEnumerable<RunningRequest> requests) => requests.Count(request => request.TryAbort());
 
     private IEnumerable<RunningRequest> Of(string? user) => _all.Select(entry => entry.Key).Where(request => user is null || request.User == user);
 

@@ -6,8 +6,9 @@ namespace MailProxy.Store.Engine;
 public sealed class UserSession(UserSessions sessions, string user, Action goodbye, Action abort) : IDisposable
 {
     private readonly TaskCompletionSource _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _gate = new();
     private int _isAsked;
-    private int _isOver;
+    private bool _isOver;
     private Action? _ending;
 
     public string User => user;
@@ -20,12 +21,19 @@ public sealed class UserSession(UserSessions sessions, string user, Action goodb
 
     public void Dispose()
     {
-        if (Interlocked.Exchange(ref _isOver, 1) == 0)
+        lock (_gate)
         {
-            _ending?.Invoke();
-            sessions.Leave(this);
-            _over.TrySetResult();
+            if (_isOver)
+            {
+                return;
+            }
+
+            _isOver = true;
         }
+
+        _ending?.Invoke();
+        sessions.Leave(this);
+        _over.TrySetResult();
     }
 
     internal void Goodbye()
@@ -46,5 +54,15 @@ public sealed class UserSession(UserSessions sessions, string user, Action goodb
         }
     }
 
-    internal void Abort() => abort();
+    // After the session's end, an HTTP connection may serve another user.
+    internal void Abort()
+    {
+        lock (_gate)
+        {
+            if (!_isOver)
+            {
+                abort();
+            }
+        }
+    }
 }
