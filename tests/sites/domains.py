@@ -2,12 +2,14 @@
 import argparse
 import contextlib
 import random
+import re
 import time
 
 from cluster import Cluster, dovecot_lines, require, table_of
 from servers import PASSWORD, PORTS, blocks, consul, wait_for
 from traffic import Traffic, require_all_there, session
 
+PLACES = 4096
 SERVERS = ["mail-1", "mail-2", "mail-3"]
 DOMAINS = [f"d{number}.example" for number in range(6)]
 SHARING = """
@@ -45,6 +47,12 @@ def has_places(name: str) -> bool:
     return "places" in table_of("shared").get(name, {})
 
 
+def has_its_share(name: str) -> bool:
+    """Places move in batches, and each batch ends the sessions of its users."""
+    ranges = re.findall(r"(\d+)(?:-(\d+))?", table_of("shared").get(name, {}).get("places", ""))
+    return sum(int(last or first) - int(first) + 1 for first, last in ranges) >= PLACES // len(SERVERS)
+
+
 def domain_of(user: str) -> str:
     return user.split("@")[1]
 
@@ -65,7 +73,7 @@ def disturb(site: Cluster, traffic: Traffic, name: str, how: str) -> None:
         start(site, name)
     else:
         site.must_run("servers", "online", "shared", name)
-    wait_for(f"the places to return to {name}", lambda: has_places(name))
+    wait_for(f"the places to return to {name}", lambda: has_its_share(name))
 
 
 def run(site: Cluster, options: argparse.Namespace) -> None:
@@ -80,7 +88,7 @@ def run(site: Cluster, options: argparse.Namespace) -> None:
             "Routing": {"Servers": {"PlacesPerSecond": 1000}}})
 
     # As at a site that turns the spread on later.
-    wait_for("the first table", lambda: all(map(has_places, SERVERS)))
+    wait_for("the first table", lambda: all(map(has_its_share, SERVERS)))
     for domain in DOMAINS:
         with session(f"owner@{domain}") as imap:
             imap.select()

@@ -79,7 +79,16 @@ public sealed class StatusTests
         // Routes that were given up call for a search. This test is about the proxy, so it takes the request back.
         await Eventually.TrueAsync(async () => await cluster.Consul.ReadAsync("proxies/.rewound") != "");
         await SeePinGoneAsync(cluster, pinned);
-        await cluster.Consul.DeleteAsync("proxies/.rewound");
+
+        // The proxy gives its slots up apart from its pins, and may then ask for the search once more.
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                await cluster.Consul.DeleteAsync("proxies/.rewound");
+                var status = await cluster.AskAsync(InstalledCluster.Public, HttpMethod.Get, "/status");
+                return status.Body["problems"]?.AsArray().Count == 0;
+            },
+            everyMilliseconds: 500);
         await SeeAsync(night, null);
     }
 
