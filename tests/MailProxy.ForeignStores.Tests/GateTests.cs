@@ -207,6 +207,67 @@ public sealed class GateTests
         Assert.Equal("# Grüße\r\nstop;", scripts.Texts["main-restored-1"]);
     }
 
+    [Theory]
+    [InlineData(Kind.Imap, Kind.Reference, "old")]
+    [InlineData(Kind.Imap, Kind.Mdbox, "old")]
+    [InlineData(Kind.Mdbox, Kind.Maildir, "old")]
+    [InlineData(Kind.Mdbox, Kind.Maildir, "new")]
+    [InlineData(Kind.Reference, Kind.Mdbox, "new")]
+    public async Task A_script_of_a_disk_that_is_lost_between_two_looks_does_not_count_as_deleted(Kind from, Kind to, string loser)
+    {
+        for (var look = 1; ; look++)
+        {
+            await using var rig = await StartAsync(from, to);
+            SetScript(rig.Old, "keep;");
+            var isLost = false;
+            rig.Before([.. Enumerable.Repeat($"{loser} LISTSCRIPTS", look)], () =>
+            {
+                isLost = true;
+                (loser == "old" ? rig.Old : rig.New).Disk.Users = new MemoryDisk().Users;
+            });
+
+            await rig.RunAsync(Move with { Purge = true }, CancellationToken.None);
+
+            if (!isLost)
+            {
+                Assert.True(look > 1, "the scripts were never listed");
+                return;
+            }
+
+            var files = (await Commands.RigCommands.AskAsync(rig, new SetAsideRequest())).Files;
+            Assert.DoesNotContain(files, file => file.Ends is not null);
+        }
+    }
+
+    [Theory]
+    [InlineData(Kind.Imap, false)]
+    [InlineData(Kind.Mdbox, false)]
+    [InlineData(Kind.Reference, true)]
+    public async Task Only_a_reference_store_can_show_that_the_user_has_deleted_a_staged_script(Kind from, bool ends)
+    {
+        await using var rig = await StartAsync(from, Kind.Reference);
+        SetScript(rig.Old, "keep;");
+        void RemoveScript() => rig.Old.Disk[Alice] = rig.Old.Disk[Alice] with { Scripts = UserScripts.None };
+        if (from == Kind.Reference)
+        {
+            rig.AtStep("confirming", RemoveScript);
+        }
+        else
+        {
+            // Scripts of other stores come with the last pass, which new mail makes the move repeat.
+            rig.AtStep("freezing", () => rig.Before(["old LISTSCRIPTS"], () =>
+            {
+                rig.Old.Deliver(Alice, "c");
+                rig.Before(["old LISTSCRIPTS"], RemoveScript);
+            }));
+        }
+
+        await rig.DoAsync(Move);
+
+        var file = Assert.Single((await Commands.RigCommands.AskAsync(rig, new SetAsideRequest())).Files);
+        Assert.Equal((1, ends), (file.Scripts, file.Ends is not null));
+    }
+
     internal static void SetScript(MemoryStore store, string text) =>
         store.Disk[Alice] = store.Disk[Alice] with { Scripts = new(UserScripts.None.Texts.Add("main", text), "main") };
 

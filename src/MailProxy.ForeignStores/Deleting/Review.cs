@@ -70,6 +70,13 @@ internal sealed class Review
             LiveScripts = await Live.ReadScriptsAsync(stop) ?? Scripts.None;
         }
 
+        if (MissingScripts.Count > 0)
+        {
+            // The INBOX tells whether the user has deleted them. A look from before the loss of a disk would say so too.
+            LiveMailbox = await Live.ReadAsync(stop);
+            await CompareAsync(trustsGuids, stop);
+        }
+
         return this;
     }
 

@@ -44,7 +44,7 @@ internal sealed class ReferenceGate(MemoryReferenceStore store)
     {
         var before = _disk.ListStaged(store.Disk[user].Stage, after.Head);
         return Ask(() => DeletionCases.ClearRemovedAsync(
-            new(user, _disk), before, _disk.ListStaged(after), hasGaps || after.Run != after.Head!.Run, _ => "", default));
+            new(user, _disk), before, _disk.ListStaged(after), DeletionCases.OfPass(after.Run, after.Head!.Run, hasGaps), _ => "", default));
     }
 
     public DeletionResult ClearAll(string user) =>

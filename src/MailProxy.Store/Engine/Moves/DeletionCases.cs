@@ -11,7 +11,14 @@ internal static class DeletionCases
         RefusesParted: request is not null,
         IsLiveForeign: request?.Live.Run is null);
 
-    public static DeletionTerms OfDrop(StageRecord stage, LiveMail source) => new(IsInDoubt: source.IsOldCopy || stage.Run != source.Run);
+    public static DeletionTerms OfDrop(StageRecord stage, LiveMail source) => new(
+        IsInDoubt: source.IsOldCopy || stage.Run != source.Run,
+        IsLiveForeign: source.Run is null);
+
+    /// <param name="firstRun">The source's run when the copy began. Only reference stores tell theirs.</param>
+    public static DeletionTerms OfPass(string? firstRun, string? run, bool hasGaps) => new(
+        IsInDoubt: hasGaps || firstRun != run,
+        IsLiveForeign: run is null);
 
     /// <summary>Clears an old copy that a staged one replaces.</summary>
     /// <param name="isEarly">True before the hold, when the move can still be refused and the scripts may not have come.</param>
@@ -26,10 +33,9 @@ internal static class DeletionCases
 
     /// <summary>Clears what the end of a pass removes from a staged copy.</summary>
     /// <param name="after">The copy as it will be.</param>
-    /// <param name="isSourceInDoubt">True if the source has restarted since the copy began, or has gaps.</param>
     /// <param name="hintOf">Is equal for equal content. It spares reading the whole copy while the user is on hold.</param>
     public static Task<Clearance> ClearRemovedAsync(
-        DeletionGate gate, MailCopy before, MailCopy after, bool isSourceInDoubt, Func<StoredMessage, string> hintOf,
+        DeletionGate gate, MailCopy before, MailCopy after, DeletionTerms terms, Func<StoredMessage, string> hintOf,
         CancellationToken stop)
     {
         var links = after.Messages.Select(message => message.Link).ToHashSet();
@@ -42,7 +48,8 @@ internal static class DeletionCases
         var twins = after.Only((_, message) => sizes.Contains(message.Entry.Size) && hints.Contains(hintOf(message)));
 
         var wereUidsReused = before.Folders.Any(folder => folder.IsDisplaced);
-        return gate.ClearAsync(going, gate.Reader.Digest(twins, stop), new(isSourceInDoubt || wereUidsReused), stop);
+        terms = terms with { IsInDoubt = terms.IsInDoubt || wereUidsReused };
+        return gate.ClearAsync(going, gate.Reader.Digest(twins, stop), terms, stop);
     }
 
     // A fenced copy does not change, so it is the record of what its move has copied. Older fences do not tell of gaps.

@@ -100,5 +100,7 @@ internal sealed record Clearance(MailCopy Mail, DeletionResult Result);
 
 /// <param name="IsInDoubt">True if UIDs cannot show what the user has deleted, so that no file may end.</param>
 /// <param name="RefusesParted">True to refuse if mail is missing in a mailbox that does not continue the copy.</param>
-/// <param name="IsLiveForeign">True if the user went to another kind of server, which may have refused a script.</param>
+/// <param name="IsLiveForeign">
+/// True if another kind of server has the user. It may have refused a script, or lost its disk since its INBOX was read.
+/// </param>
 internal readonly record struct DeletionTerms(bool IsInDoubt, bool RefusesParted = false, bool IsLiveForeign = false);

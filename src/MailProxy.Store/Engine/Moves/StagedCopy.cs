@@ -188,9 +188,9 @@ internal sealed class StagedCopy : IDisposable
             where wanted.Contains(folder.Id)
             select folder with { UidNext = uidNexts.GetValueOrDefault(folder.Id, folder.UidNext) };
         var after = new MailCopy([.. folders], names.Scripts ?? UserScripts.None);
-        var isInDoubt = hasGaps || view.Record.Stage!.Run != names.Run;
+        var terms = DeletionCases.OfPass(view.Record.Stage!.Run, names.Run, hasGaps);
         return DeletionCases.ClearRemovedAsync(
-            _gate, before, after, isInDoubt, message => Convert.ToHexString(DigestOf(message.Link) ?? []), stop);
+            _gate, before, after, terms, message => Convert.ToHexString(DigestOf(message.Link) ?? []), stop);
     }
 
     private MailboxState BeginDisplaced(CommitGroup group, string name, uint uidValidity)
