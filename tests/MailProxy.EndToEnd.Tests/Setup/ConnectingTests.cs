@@ -18,7 +18,9 @@ public sealed class ConnectingTests
             config["Stores"]?["Health"] = new System.Text.Json.Nodes.JsonObject { ["ProbeTimeout"] = "30s" };
         });
         await CheckAsync(cluster);
+        await LogInAtRelayAsync(cluster);
         await RegisterAsync(cluster);
+        await RegisterSeveralAsync(cluster);
     }
 
     [Theory, InlineData("rebalance --add store-1"), InlineData("assign 0-4095 store-1")]
@@ -46,7 +48,7 @@ public sealed class ConnectingTests
         Says(await consul.ReadAsync("slots"), "store-1", "4095");
     }
 
-    private static void Says(string output, params string[] texts) =>
+    internal static void Says(string output, params string[] texts) =>
         Assert.All(texts, text => Assert.True(output.Contains(text, StringComparison.Ordinal), $"'{text}' is not in:\n{output}"));
 
     private static async Task CheckAsync(InstalledCluster cluster)
@@ -73,6 +75,36 @@ public sealed class ConnectingTests
         Says(
             await cluster.RunAsync(1, ["check", "--connect", .. faults.Select(fault => $"--set={fault}")]),
             "mailproxy init consul", "FAILED     the directory", "not tried  stores");
+    }
+
+    // The public proxy's submission port serves as a relay that needs an account.
+    private static async Task LogInAtRelayAsync(InstalledCluster cluster)
+    {
+        string[] relay =
+        [
+            $"Smarthost=localhost:{cluster.Port(465)}", "SmarthostTls=implicit", $"Authorities={cluster.Authority}",
+            $"User={cluster.Users[0]}", "PasswordFile=relay.password",
+        ];
+        string[] check = ["check", "--connect", .. relay.Select(setting => $"--set=Relay:{setting}")];
+        await File.WriteAllTextAsync(cluster.File("relay.password"), "secret");
+        Says(await cluster.RunAsync(0, check), "ok         relay");
+        await File.WriteAllTextAsync(cluster.File("relay.password"), "wrong");
+        Says(await cluster.RunAsync(1, check), "FAILED     relay");
+    }
+
+    private static async Task RegisterSeveralAsync(InstalledCluster cluster)
+    {
+        foreach (var (server, store) in new[] { ("mail-1", "store-1"), ("mail-2", "store-2") })
+        {
+            var port = $"imaps={cluster.StorePorts[(store, 993)]}";
+            await cluster.CommandAsync(0, "stores", "add", "shared", "localhost", port, "spread=one", "--server", server);
+        }
+
+        Says(await cluster.CommandAsync(1, "stores", "remove", "shared"), "mail-1, mail-2");
+        Says(await cluster.CommandAsync(0, "stores", "remove", "shared", "mail-1", "--force"), "spread=one", "--server mail-1");
+
+        var all = await cluster.Consul.ListAsync("health/service/mail-store");
+        Assert.Equal("mail-2", (string?)Assert.Single(all, one => (string?)one["Service"]!["ID"] == "shared")["Node"]!["Node"]);
     }
 
     // Under another name and without its move API, a reference store is an IMAP server like any other.

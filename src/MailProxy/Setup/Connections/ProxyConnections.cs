@@ -8,6 +8,7 @@ namespace MailProxy.Setup.Connections;
 internal sealed class ProxyConnections(ProxyConfig config, string file, TrialReport report)
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RedisPatience = TimeSpan.FromSeconds(10);
 
     /// <param name="users">Those as whom the proxy logs in at their stores. If empty, the directory's list gives them.</param>
     public async Task TryAsync(IReadOnlyList<string> users)
@@ -147,7 +148,13 @@ internal sealed class ProxyConnections(ProxyConfig config, string file, TrialRep
         await using var redis = RedisCounts.Create(config.Shared, NullLoggerFactory.Instance, TimeProvider.System);
         if (redis is not null)
         {
+            // In a program that has just started, the first request can take longer than Shared:Timeout. A node tries again too.
             await redis.StartAsync();
+            for (var waited = TimeSpan.Zero; redis.Notice is not null && waited < RedisPatience; waited += Look)
+            {
+                await Task.Delay(Look, report.Stop);
+            }
+
             report.Add("Redis", redis.Notice, "Start it, or correct the section Shared.");
         }
 
@@ -159,9 +166,6 @@ internal sealed class ProxyConnections(ProxyConfig config, string file, TrialRep
             }
         }
 
-        if (config.Homes.IsOn)
-        {
-            report.Skip("the section Homes", "only a move writes a home.");
-        }
+        await HomesTrial.TryAsync(config, report);
     }
 }
