@@ -16,8 +16,22 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: [mistakes, mistakes --real, moving-in, move-chaos, dovecot-chaos, server-chaos, full-servers, existing-sites, pair-chaos, store-damage, store-kills, quiet-peers, night, kubernetes,
-          'new-cluster "$(deploy/deb/build)"']
+        script:
+          - chaos/mistakes
+          - chaos/mistakes --real
+          - chaos/move-chaos
+          - chaos/dovecot-chaos
+          - chaos/server-chaos
+          - chaos/pair-chaos
+          - chaos/store-damage
+          - chaos/store-kills
+          - chaos/night
+          - load/full-servers
+          - load/quiet-peers
+          - sites/existing-sites
+          - sites/moving-in
+          - deployment/kubernetes
+          - deployment/new-cluster "$(deploy/deb/build)"
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/prepare

@@ -1,6 +1,6 @@
 namespace MailProxy.Fuzz.Tests;
 
-/// <summary>Keeps the targets of <c>tests/fuzz</c> usable. All tests are in one class, so that they do not run in parallel.</summary>
+/// <summary>Keeps the targets of <c>tests/chaos/fuzz</c> usable. All tests are in one class, so that they do not run in parallel.</summary>
 public sealed class FuzzTargetTests
 {
     public static TheoryData<string> Names => [.. FuzzTarget.All.Keys];

@@ -2,7 +2,7 @@ using Xunit.Runner.InProc.SystemConsole;
 
 namespace MailProxy.Fuzz.Tests;
 
-/// <summary>The commands that <c>tests/fuzz</c> uses. Other arguments go to xunit.</summary>
+/// <summary>The commands that <c>tests/chaos/fuzz</c> uses. Other arguments go to xunit.</summary>
 internal static class Program
 {
     private static int Main(string[] args) => args switch

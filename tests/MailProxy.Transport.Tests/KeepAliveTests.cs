@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.Transport.Tests;
 
-/// <summary>The options of sockets, as the kernel reports them. The script tests/quiet-peers waits for their effects.</summary>
+/// <summary>The options of sockets, as the kernel reports them. The script tests/load/quiet-peers waits for their effects.</summary>
 public sealed class KeepAliveTests
 {
     [Theory]

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Mistakes;
 
-/// <summary>A careless operator on real servers. tests/mistakes --real runs the long form.</summary>
+/// <summary>A careless operator on real servers. tests/chaos/mistakes --real runs the long form.</summary>
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class MistakeTests(ITestOutputHelper output)
 {
@@ -24,6 +24,6 @@ public sealed class MistakeTests(ITestOutputHelper output)
             AtOnce = Math.Min(2 * Environment.ProcessorCount, 8),
         };
 
-        Assert.True(await Task.Run(trial.RunAsync), "Repeat a failed order with: tests/mistakes --real --orders 1 --seed SEED");
+        Assert.True(await Task.Run(trial.RunAsync), "Repeat a failed order with: tests/chaos/mistakes --real --orders 1 --seed SEED");
     }
 }

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Night;
 
-/// <summary>The script tests/night: each fault under load, with <c>status</c>, the console and Prometheus watching.</summary>
+/// <summary>The script tests/chaos/night: each fault under load, with <c>status</c>, the console and Prometheus watching.</summary>
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class WholeNightTests(ITestOutputHelper output)
 {

@@ -9,7 +9,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>
 /// A pair with a real Consul goes through a random order of kills, starts, and things that are put back. MAILPROXY_PAIR_ORDERS has the first and the last
-/// order, such as "1-30" (tests/pair-chaos). An order's number is its seed.
+/// order, such as "1-30" (tests/chaos/pair-chaos). An order's number is its seed.
 /// </summary>
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class PairChaosTests : IAsyncDisposable

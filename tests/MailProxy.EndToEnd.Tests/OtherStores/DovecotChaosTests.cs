@@ -7,7 +7,9 @@ using static MailProxy.EndToEnd.Tests.OtherStores.MixedCluster;
 
 namespace MailProxy.EndToEnd.Tests.OtherStores;
 
-/// <summary>Moves between Dovecots under deliveries, while the command, the proxy or a Dovecot is killed. tests/dovecot-chaos runs the long form.</summary>
+/// <summary>
+/// Moves between Dovecots under deliveries, while the command, the proxy or a Dovecot is killed. tests/chaos/dovecot-chaos runs the long form.
+/// </summary>
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class DovecotChaosTests(MixedCluster stores) : IClassFixture<MixedCluster>, IDisposable
 {

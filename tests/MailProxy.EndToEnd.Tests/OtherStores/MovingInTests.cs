@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.OtherStores;
 
-/// <summary>The short form of <c>tests/moving-in</c>.</summary>
+/// <summary>The short form of <c>tests/sites/moving-in</c>.</summary>
 [Collection(nameof(MoveChaosCollection))]
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class MovingInTests
@@ -24,7 +24,7 @@ public sealed class MovingInTests
         Assert.SkipUnless(
             Array.TrueForAll(["debian-13", "cyrus", "courier"], name => System.IO.Directory.Exists(ShippedFile.Path("TestResults", name, "usr"))),
             "needs Dovecot 2.4, Cyrus and Courier from tests/install");
-        var start = new ProcessStartInfo(ShippedFile.Path("tests", "moving-in"), options.Split(' '));
+        var start = new ProcessStartInfo(ShippedFile.Path("tests", "sites", "moving-in"), options.Split(' '));
         start.Environment["CONSUL_BINARY"] = ConsulProcess.Binary;
 
         await using var script = new WatchedProcess(start);

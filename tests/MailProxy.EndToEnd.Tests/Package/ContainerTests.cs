@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Package;
 
-/// <summary>Validates the files for Kubernetes and Docker Compose against their schemas. tests/bare-debian builds the image.</summary>
+/// <summary>Validates the files for Kubernetes and Docker Compose against their schemas. tests/deployment/bare-debian builds the image.</summary>
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class ContainerTests : IDisposable
 {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Package;
 
-/// <summary>A throwaway Debian with a real systemd and without .NET (tests/machine). The package's file is /mnt/mailproxy.deb.</summary>
+/// <summary>A throwaway Debian with a real systemd and without .NET (tests/tools/machine). The package's file is /mnt/mailproxy.deb.</summary>
 internal sealed class Machine : WatchedProcess
 {
     private readonly TempDirectory _folder;
@@ -35,7 +35,7 @@ internal sealed class Machine : WatchedProcess
         var folder = new TempDirectory();
         var root = Environment.GetEnvironmentVariable("TESTED_ROOT") ?? "/";
         string[] arguments = [root, folder.Path, $"--bind-ro={await BuiltPackage.FileAsync()}:/mnt/mailproxy.deb", .. options];
-        var machine = new Machine(new ProcessStartInfo(ShippedFile.Path("tests", "machine"), arguments) { RedirectStandardInput = true }, folder);
+        var machine = new Machine(new ProcessStartInfo(ShippedFile.Path("tests", "tools", "machine"), arguments) { RedirectStandardInput = true }, folder);
         machine.Init = (await machine.SeeAsync("Its init is process")).Split(' ')[^1].TrimEnd('.');
         await machine.RunAsync($"systemctl set-environment MAILPROXY__Rehearsal=0s {string.Join(' ', ShortLived.Assignments)}");
         return machine;

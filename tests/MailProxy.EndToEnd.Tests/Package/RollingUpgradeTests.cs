@@ -36,12 +36,12 @@ public sealed class RollingUpgradeTests(DevClusterFixture cluster) : IClassFixtu
         Assert.InRange(load.Goodbyes, 12, int.MaxValue);
     }
 
-    /// <summary>tests/mixed-versions runs this test.</summary>
+    /// <summary>tests/deployment/mixed-versions runs this test.</summary>
     [Fact]
     public async Task Two_versions_run_mixed_with_moves_and_the_cluster_goes_forward_and_back()
     {
         var older = Environment.GetEnvironmentVariable("OLDER_PACKAGE");
-        Assert.SkipWhen(older is null, "takes more than an hour: run tests/mixed-versions");
+        Assert.SkipWhen(older is null, "takes more than an hour: run tests/deployment/mixed-versions");
         var newer = await BuiltPackage.FileAsync();
         await using var nodes = new RollingCluster(cluster);
         await nodes.StartAsync(older);

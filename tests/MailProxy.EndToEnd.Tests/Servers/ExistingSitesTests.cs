@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Servers;
 
-/// <summary>The short form of <c>tests/existing-sites</c>.</summary>
+/// <summary>The short form of <c>tests/sites/existing-sites</c>.</summary>
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class ExistingSitesTests
 {
@@ -18,7 +18,7 @@ public sealed class ExistingSitesTests
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
         Assert.SkipUnless(System.IO.Directory.Exists(ShippedFile.Path("TestResults", "cyrus")), "needs Cyrus: run tests/install");
         Assert.SkipWhen(ConsulProcess.Binary is null, "needs a real Consul: set CONSUL_BINARY, or put consul into PATH");
-        var start = new ProcessStartInfo(ShippedFile.Path("tests", "existing-sites"), [part, "--small"]);
+        var start = new ProcessStartInfo(ShippedFile.Path("tests", "sites", "existing-sites"), [part, "--small"]);
         start.Environment["CONSUL_BINARY"] = ConsulProcess.Binary;
 
         await using var script = new WatchedProcess(start);

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Servers;
 
-/// <summary>The short form of <c>tests/full-servers</c>.</summary>
+/// <summary>The short form of <c>tests/load/full-servers</c>.</summary>
 [Collection(nameof(MoveChaosCollection))]
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class FullServersTests
@@ -19,7 +19,7 @@ public sealed class FullServersTests
         ForeignProgram.Require("dovecot", "python3", "openssl", "unshare", "ip");
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
         Assert.SkipWhen(ConsulProcess.Binary is null, "needs a real Consul: set CONSUL_BINARY, or put consul into PATH");
-        var start = new ProcessStartInfo(ShippedFile.Path("tests", "full-servers"), ["--small", "--program", .. MailProxyProcess.Command]);
+        var start = new ProcessStartInfo(ShippedFile.Path("tests", "load", "full-servers"), ["--small", "--program", .. MailProxyProcess.Command]);
         start.Environment["CONSUL_BINARY"] = ConsulProcess.Binary;
 
         await using var script = new WatchedProcess(start);

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Setup;
 
-/// <summary>The short form of <c>tests/new-cluster</c>. It runs alone, because its six machines would starve other tests.</summary>
+/// <summary>The short form of <c>tests/deployment/new-cluster</c>. It runs alone, because its six machines would starve other tests.</summary>
 [Trait(Tier.Name, Tier.Servers)]
 [Collection(nameof(ClusterPageTests)), CollectionDefinition(nameof(ClusterPageTests), DisableParallelization = true)]
 public sealed class ClusterPageTests
@@ -19,7 +19,7 @@ public sealed class ClusterPageTests
         ForeignProgram.Require("dovecot", "dropbear", "ssh", "swaks", "curl", "python3", "openssl", "ip");
         Assert.SkipWhen(ConsulProcess.Binary is null, "needs a real Consul: set CONSUL_BINARY, or put consul into PATH");
         await Machine.RequireAsync();
-        var start = new ProcessStartInfo(ShippedFile.Path("tests", "new-cluster"), [await BuiltPackage.FileAsync(), "--small"]);
+        var start = new ProcessStartInfo(ShippedFile.Path("tests", "deployment", "new-cluster"), [await BuiltPackage.FileAsync(), "--small"]);
         start.Environment["CONSUL_BINARY"] = ConsulProcess.Binary;
 
         await using var script = new WatchedProcess(start);

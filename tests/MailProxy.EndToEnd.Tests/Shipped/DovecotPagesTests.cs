@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
-/// <summary>The parts that the pages for Dovecot 2.3 and 2.4 share must be identical. The script tests/dovecot-2.4 runs the page for 2.4.</summary>
+/// <summary>The parts that the pages for Dovecot 2.3 and 2.4 share must be identical. The script tests/sites/dovecot-2.4 runs the page for 2.4.</summary>
 public sealed class DovecotPagesTests
 {
     [Fact]

@@ -12,9 +12,9 @@ public sealed class TestScriptTests : IDisposable
 
     public TestScriptTests()
     {
-        System.IO.Directory.CreateDirectory(_checkout.File("tests"));
+        System.IO.Directory.CreateDirectory(_checkout.File("tests", "tools"));
         System.IO.Directory.CreateDirectory(_checkout.File("bin"));
-        foreach (var script in new[] { "run", "install", "count" })
+        foreach (var script in new[] { "run", "install", "tools/count" })
         {
             File.Copy(ShippedFile.Path("tests", script), _checkout.File("tests", script));
         }
@@ -99,7 +99,7 @@ public sealed class TestScriptTests : IDisposable
     {
         await File.WriteAllTextAsync(_checkout.File("Store.xml"), $"<assemblies>{tests}</assemblies>");
         await File.WriteAllTextAsync(_checkout.File("Store.exit"), "0\n");
-        return await ForeignProgram.RunAsync("python3", [_checkout.File("tests", "count"), .. options, _checkout.Path, "Store"]);
+        return await ForeignProgram.RunAsync("python3", [_checkout.File("tests", "tools", "count"), .. options, _checkout.Path, "Store"]);
     }
 
     private void WriteProgram(string name, string script)

@@ -4,7 +4,7 @@ using MailProxy.Testing.Mistakes;
 
 namespace MailProxy.ForeignStores.Tests.Mistakes;
 
-/// <summary>A careless operator on stores in memory. tests/mistakes runs the long form.</summary>
+/// <summary>A careless operator on stores in memory. tests/chaos/mistakes runs the long form.</summary>
 [Trait(Tier.Name, Tier.Walk)]
 public sealed class MistakeTests(ITestOutputHelper output)
 {
@@ -23,7 +23,7 @@ public sealed class MistakeTests(ITestOutputHelper output)
         Assert.Equal(1, threads);
         var trial = new Trial(site => new MemoryWorld(site), output.WriteLine) { Orders = 200, Steps = 12, Seed = 1, Shorten = 1 };
 
-        Assert.True(await Task.Run(trial.RunAsync), "Repeat a failed order with: tests/mistakes --orders 1 --seed SEED");
+        Assert.True(await Task.Run(trial.RunAsync), "Repeat a failed order with: tests/chaos/mistakes --orders 1 --seed SEED");
     }
 
     // IdleClock needs the thread pool for itself.

@@ -14,7 +14,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 namespace MailProxy.Store.Tests.Engine;
 
 /// <summary>
-/// Kills the store 10 times on one data folder. The script tests/store-kills runs many series of 20 kills, and sets the seed in MAILPROXY_KILL_SERIES.
+/// Kills the store 10 times on one data folder. The script tests/chaos/store-kills runs many series of 20 kills, and sets the seed in MAILPROXY_KILL_SERIES.
 /// </summary>
 public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
 {

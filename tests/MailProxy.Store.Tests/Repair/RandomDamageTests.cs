@@ -13,7 +13,7 @@ namespace MailProxy.Store.Tests.Repair;
 
 /// <summary>
 /// Fills a store, stops it or takes its files as a kill would leave them, damages one file, starts the store, and repairs it as it says.
-/// MAILPROXY_DAMAGE_ROUNDS has the first and the last round, such as "1-200" (tests/store-damage). A round's number is its seed.
+/// MAILPROXY_DAMAGE_ROUNDS has the first and the last round, such as "1-200" (tests/chaos/store-damage). A round's number is its seed.
 /// </summary>
 public abstract class RandomDamageTests(EngineKind engine) : EngineTests(engine)
 {

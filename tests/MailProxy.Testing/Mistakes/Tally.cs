@@ -11,7 +11,7 @@ internal sealed class Tally
 
     public void Add(string row, string what, int count = 1) => _counts.AddOrUpdate((row, what), count, (_, sum) => sum + count);
 
-    /// <summary>tests/mistakes adds up these lines of all its processes.</summary>
+    /// <summary>tests/chaos/mistakes adds up these lines of all its processes.</summary>
     public IEnumerable<string> Lines() =>
         from count in _counts.OrderBy(count => $"{count.Key}", StringComparer.Ordinal)
         group $"{count.Value} {count.Key.What}" by count.Key.Row into row

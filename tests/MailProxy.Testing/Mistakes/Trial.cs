@@ -4,7 +4,7 @@ using System.Globalization;
 
 namespace MailProxy.Testing.Mistakes;
 
-/// <summary>Plays many orders, and shortens those that fail. tests/mistakes gives its options as <c>MISTAKES_NAME</c>.</summary>
+/// <summary>Plays many orders, and shortens those that fail. tests/chaos/mistakes gives its options as <c>MISTAKES_NAME</c>.</summary>
 public sealed class Trial(Func<Site, IWorld> newWorld, Action<string> say)
 {
     private const int ShownWhole = 5;

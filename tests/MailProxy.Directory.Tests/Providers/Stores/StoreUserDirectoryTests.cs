@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Stores;
 
-/// <summary>What the provider <c>store</c> decides without a store. <c>tests/existing-sites passwords</c> has real ones.</summary>
+/// <summary>What the provider <c>store</c> decides without a store. <c>tests/sites/existing-sites passwords</c> has real ones.</summary>
 public sealed class StoreUserDirectoryTests
 {
     private readonly List<string> _tried = [];
