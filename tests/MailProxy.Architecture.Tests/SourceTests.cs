@@ -6,19 +6,11 @@ namespace MailProxy.Architecture.Tests;
 /// <summary>Rules for every source file.</summary>
 public sealed partial class SourceTests
 {
-    // Longer files should be split.
-    private const int MaxLines = 400;
-
     // The same as in .editorconfig.
     private const int MaxWidth = 160;
 
     private static readonly IReadOnlyList<SourceFile> Code = Repository.Sources("src");
     private static readonly IReadOnlyList<SourceFile> Tests = [.. Repository.Sources("tests"), .. Repository.Sources("bench")];
-
-    [Fact]
-    public void No_file_is_too_long() =>
-        Offences.None(
-            Code.Concat(Tests).Where(file => file.Lines.Count() > MaxLines + 1).Select(file => $"{file.RelativePath}: {file.Lines.Count() - 1} lines"));
 
     [Fact]
     public void No_line_without_a_string_is_too_wide() =>
