@@ -1,5 +1,4 @@
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Testing;
 using Xunit;
 
@@ -9,6 +8,7 @@ namespace MailProxy.EndToEnd.Tests.Tooling;
 public sealed class TestScriptTests : IDisposable
 {
     private readonly TempDirectory _checkout = new();
+    private string _ci = "";
 
     public TestScriptTests()
     {
@@ -47,11 +47,44 @@ public sealed class TestScriptTests : IDisposable
     [Fact]
     public async Task The_quick_run_builds_without_installing_and_counts_a_failed_build()
     {
+        WriteSdk("10.0.999", build: "exit 1");
+
         var result = await RunAsync("");
 
         result.Expect(1);
         Assert.EndsWith("\n0 passed, 1 failed, 0 skipped\n", result.Output, StringComparison.Ordinal);
-        Assert.Equal(["dotnet"], Calls);
+        Assert.StartsWith("build MailProxy.sln ", Assert.Single(Calls), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("10.0.999", "", "warn", 0)]
+    [InlineData("10.0.999", "true", "strict", 1)]
+    [InlineData(null, "", "strict", 1)]
+    public async Task The_findings_of_an_unchecked_sdk_fail_only_in_ci(string? sdk, string ci, string analysis, int exitCode)
+    {
+        WriteSdk(sdk ?? "$(sed -n 's/^checked_sdk=//p' tests/run)", build: "exit 0");
+        WriteProjects("true");
+        WriteProgram("../tests/lint", "echo a new rule; exit 1");
+        _ci = ci;
+
+        var result = await RunAsync("");
+
+        result.Expect(exitCode);
+        Assert.Contains("a new rule", result.Output, StringComparison.Ordinal);
+        Assert.Contains($" -p:Analysis={analysis} ", Assert.Single(Calls), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_tests_run_with_an_sdk_in_the_home_folder_and_with_the_timeout_of_busybox()
+    {
+        WriteSdk("10.0.999", build: "exit 0");
+        WriteProjects("""[ "$DOTNET_ROOT" = '/home/a user/.dotnet' ]""");
+        WriteProgram("timeout", """[ "$1" = -s ] && shift 3 && exec "$@" """);
+
+        var result = await RunAsync("", "Store");
+
+        result.Expect(0);
+        Assert.EndsWith("\n1 passed, 0 failed, 0 skipped\n", result.Output, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -91,6 +124,7 @@ public sealed class TestScriptTests : IDisposable
         {
             ["PATH"] = $"{_checkout.File("bin")}:{Environment.GetEnvironmentVariable("PATH")}",
             ["TESTS_INSTALL"] = "yes",
+            ["CI"] = _ci,
         };
         return ForeignProgram.RunAsync("bash", [_checkout.File("tests", "run"), .. arguments], answer, environment);
     }
@@ -100,6 +134,28 @@ public sealed class TestScriptTests : IDisposable
         await File.WriteAllTextAsync(_checkout.File("Store.xml"), $"<assemblies>{tests}</assemblies>");
         await File.WriteAllTextAsync(_checkout.File("Store.exit"), "0\n");
         return await ForeignProgram.RunAsync("python3", [_checkout.File("tests", "tools", "count"), .. options, _checkout.Path, "Store"]);
+    }
+
+    private void WriteSdk(string version, string build) => WriteProgram("dotnet", $"""
+        case $1 in
+          --version) echo "{version}" ;;
+          --list-runtimes) echo 'Microsoft.NETCore.App 10.0.0 [/home/a user/.dotnet/shared/Microsoft.NETCore.App]' ;;
+          *) echo "$@" >>'{_checkout.File("calls")}'; {build} ;;
+        esac
+        """);
+
+    /// <summary>Writes test projects that report one passed test if the shell's <paramref name="condition"/> holds.</summary>
+    private void WriteProjects(string condition)
+    {
+        foreach (var name in new[] { "EndToEnd", "Store", "Proxy", "Routing" })
+        {
+            var project = $"MailProxy.{name}.Tests";
+            var output = System.IO.Directory.CreateDirectory(_checkout.File("tests", project, "bin/Release/net10.0"));
+            File.WriteAllText(_checkout.File("tests", project, $"{project}.csproj"), "");
+            WriteProgram(
+                Path.Combine(output.FullName, project),
+                $"""{condition} && echo '<a><test name="One" result="Pass" time="0"/></a>' >TestResults/{name}.xml""");
+        }
     }
 
     private void WriteProgram(string name, string script)
