@@ -30,16 +30,59 @@ jobs:
           - load/quiet-peers
           - sites/existing-sites
           - sites/moving-in
+          - sites/dovecot-2.4
           - deployment/kubernetes
-          - deployment/new-cluster "$(deploy/deb/build)"
+          - deployment/bare-debian
+          # Version 1.1.0.
+          - deployment/mixed-versions 621d944f
+          - deployment/new-cluster "$(deploy/deb/build --program TestResults/program)"
     steps:
       - uses: actions/checkout@v4
+        with:
+          # mixed-versions builds an older commit.
+          fetch-depth: 0
       - uses: ./.github/actions/prepare
       - run: tests/install --yes
+      - if: matrix.script == 'deployment/bare-debian'
+        run: apt-get install -y --no-install-recommends mmdebstrap buildah
       # Some scripts look for Consul only in PATH.
       - run: echo "$PWD/TestResults/consul/bin" >>"$GITHUB_PATH"
       - run: dotnet build -c Release -p:RestoreLockedMode=true
+      - if: startsWith(matrix.script, 'deployment/')
+        run: deploy/program/build TestResults/program
       - run: tests/${{ matrix.script }}
+  fuzz:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    container: buildpack-deps:bookworm
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/prepare
+      - run: apt-get install -y --no-install-recommends afl++
+      - run: |
+          names=$(tests/chaos/fuzz)
+          status=0
+          for name in $names; do
+            FUZZ_BUILD=no tests/chaos/fuzz "$name" 3 || status=1
+          done
+          exit $status
+      # An artifact's files may have no colon in their names, and those of AFL++ have some.
+      - if: failure()
+        run: tar -czf findings.tar.gz --exclude=program -C TestResults fuzz
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: fuzz-findings
+          path: findings.tar.gz
+  advisories:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: tests/tools/advisories
   # The other jobs take conda-forge's Consul, which is the oldest that MailProxy supports.
   newest-consul:
     runs-on: ubuntu-latest
