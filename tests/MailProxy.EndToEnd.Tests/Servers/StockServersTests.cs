@@ -1,0 +1,26 @@
+using System.Diagnostics;
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.EndToEnd.Tests.Shipped;
+using MailProxy.Testing;
+using Xunit;
+
+namespace MailProxy.EndToEnd.Tests.Servers;
+
+/// <summary>Runs <c>tests/sites/stock-servers</c>.</summary>
+[Trait(Tier.Name, Tier.Servers)]
+public sealed class StockServersTests
+{
+    [Fact]
+    public async Task Each_option_of_the_python_rigs_takes_effect_at_its_server()
+    {
+        ForeignProgram.Require("dovecot", "postfix", "saslpasswd2", "python3", "openssl", "unshare", "nsenter", "ip");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
+        string[] unpacked = ["debian-13", "cyrus", "courier", "exim"];
+        Assert.SkipUnless(
+            Array.TrueForAll(unpacked, name => System.IO.Directory.Exists(ShippedFile.Path("TestResults", name, "usr"))),
+            "needs Dovecot 2.4, Cyrus, Courier and Exim from tests/install");
+
+        await using var script = new WatchedProcess(new ProcessStartInfo(ShippedFile.Path("tests", "sites", "stock-servers")));
+        Assert.True(await script.ExitAsync(TimeSpan.FromMinutes(8)) == 0, script.Output);
+    }
+}

@@ -1,0 +1,52 @@
+"""Starts Debian's Cyrus, with the imapd and pop3d that tests/install unpacks."""
+import re
+import shlex
+from collections.abc import Mapping
+from pathlib import Path
+
+from .manual import blocks
+from .paths import RESULTS
+from .site import Site
+
+
+def manual_lines() -> str:
+    return blocks("stores.md", "Cyrus")[0]
+
+
+def start(site: Site, name: str, passwords: Mapping[str, str], lines: str = "") -> None:
+    """Starts or restarts a Cyrus with these users. The lines go into Debian's imapd.conf."""
+    own = """
+servername: cyrus
+sasl_sasldb_path: /run/cyrus/sasldb
+tls_server_cert: /etc/ssl/cyrus/tls.crt
+tls_server_key: /etc/ssl/cyrus/tls.key
+"""
+    # Cyrus refuses a setting that is there twice, so only the last one stays.
+    settings = dict(re.findall(r"(?m)^([\w-]+):(.*)", Path("/etc/imapd.conf").read_text() + own + lines))
+    site.write(f"{name}/imapd.conf", "".join(f"{key}:{value}\n" for key, value in settings.items()))
+    site.write(f"{name}/cyrus.conf", _services(site.address_of(name)))
+    add_users = "\n".join(
+        f"printf %s {shlex.quote(password)} | saslpasswd2 -f /run/cyrus/sasldb -p -c -u cyrus {shlex.quote(user)}"
+        for user, password in passwords.items())
+    site.start_apart(name, f"""
+        {site.private_system(name, RESULTS / "cyrus")}
+        mkdir -p /etc/ssl/cyrus /run/cyrus/proc /run/cyrus/lock /run/cyrus/socket
+        for folder in cyrus/mail cyrus/news sieve; do mkdir -p {name}/spool/$folder; done
+        for folder in db user quota proc log msg socket; do mkdir -p {name}/lib/$folder; done
+        install -o cyrus -m 600 tls.crt tls.key /etc/ssl/cyrus
+        install -m 644 ca.crt /etc/ssl/cyrus/proxies-ca.pem
+        install -m 644 {name}/imapd.conf {name}/cyrus.conf /etc
+        {add_users}
+        chown -R cyrus:mail /run/cyrus {name}/lib {name}/spool
+        mount --bind {name}/lib /var/lib/cyrus
+        mount --bind {name}/spool /var/spool
+        /usr/lib/cyrus/bin/master -D""", 24)
+
+
+def _services(address: str) -> str:
+    """Returns Debian's cyrus.conf, with its lines for IMAPS and LMTP turned on, and without nntpd, which is not installed."""
+    text = Path("/etc/cyrus.conf").read_text()
+    text = re.sub(r'#(imaps\s+cmd="imapd |lmtp\s+cmd="lmtpd")', r"\1", text)
+    text = re.sub(r"(?m)^\s*nntp\s.*", "", text)
+    text = text.replace('"localhost:lmtp"', '"24"')
+    return re.sub(r'listen="(?:localhost:)?(\w+)"', rf'listen="{address}:\1"', text)
