@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using System.Net;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Http.Admin;
 using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -40,16 +38,14 @@ public sealed class SignInTests(ConsoleBrowser browser) : IClassFixture<ConsoleB
         using var folder = new TempDirectory();
         var (server, port) = (await StartAsync(), HeldPort.Take());
         var block = PageBlock.Read("operations.md", "The console behind a reverse proxy").Single().Text;
-        await File.WriteAllTextAsync(folder.File("nginx.conf"), $$"""
-            daemon off; master_process off; pid {{folder.File("pid")}}; events {}
+        await using var nginx = new NginxServer(folder, $$"""
             http {
                 access_log off; proxy_buffering off;
                 {{string.Concat("client_body proxy fastcgi uwsgi scgi".Split(' ').Select(kind => $"{kind}_temp_path {folder.File(kind)};"))}}
                 server { listen 127.0.0.1:{{port}}; {{block.Replace("127.0.0.1:8083", $"{server.EndPoint}", StringComparison.Ordinal)}} }
             }
-            """, TestContext.Current.CancellationToken);
-        await using var nginx = new WatchedProcess(new ProcessStartInfo(Programs.Find("nginx")!, ["-c", folder.File("nginx.conf"), "-e", "stderr"]));
-        await nginx.ListensAsync(port);
+            """);
+        await nginx.ListensAsync();
 
         // A request outside the path fails the test.
         var root = $"http://127.0.0.1:{port}/mailproxy/";

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using MailProxy.Directory.Homes;
 using MailProxy.Directory.Providers.Sql;
 using MailProxy.Directory.Tests.Providers.Ldap;
@@ -55,8 +54,8 @@ public sealed class HomeWriterTests : IDisposable
     public async Task PostgreSQL_with_the_role_from_the_manual_and_a_replica_that_lags()
     {
         await using var server = await PostgresDirectory.StartAsync();
-        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "../../../../../docs/pins.md"));
-        await server.ExecuteAsync(SqlRig.Users("mailproxy.", "true") + Regex.Match(page, "```sql(.*?)```", RegexOptions.Singleline).Groups[1].Value);
+        var role = PageBlock.Read("pins.md").First(block => block.Language == "sql");
+        await server.ExecuteAsync(SqlRig.Users("mailproxy.", "true") + role.Text);
         await using var replica = await server.StartStandbyAsync();
         await replica.ExecuteAsync("SELECT pg_wal_replay_pause()");
         await Eventually.TrueAsync(async () => (string?)await replica.ExecuteAsync("SELECT pg_get_wal_replay_pause_state()") == "paused");
@@ -120,7 +119,7 @@ public sealed class HomeWriterTests : IDisposable
     [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
     public async Task A_command_gets_names_as_arguments_and_can_refuse()
     {
-        var program = Put("set-home", $"#!/bin/sh\n[ \"$3\" ] || {{ echo no way >&2; exit 3; }}\nprintf '%s|' \"$@\" > {_folder.File("told")}\n");
+        var program = Put("set-home", $"#!/bin/sh\n[ \"$3\" ] || {{ echo no way >&2; exit 3; }}\nprintf '%s|' \"$@\" > '{_folder.File("told")}'\n");
         var writer = Writer(new() { Write = "command", CommandPath = program }, new());
         await Assert.ThrowsAsync<IOException>(() => writer.CheckAsync(default));
         File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);

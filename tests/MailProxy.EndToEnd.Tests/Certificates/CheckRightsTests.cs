@@ -1,5 +1,6 @@
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Hosting.Systemd;
+using MailProxy.MoveApi;
 using MailProxy.Testing;
 using Xunit;
 
@@ -65,7 +66,7 @@ public sealed class CheckRightsTests : IDisposable
             """);
         return await _files.RunAsync($"""
             mkdir -p program more/a; issue ca ec CA; issue mail ec mail.example.org ca; issue more/a/tls ec a.example ca; chmod -R a+rX .; {change}
-            unshare --mount sh -e commands 2>&1 || echo "refused with $?"
+            {ShellWord.Of(Namespaces.Tool)} new --mount -- sh -e commands 2>&1 || echo "refused with $?"
             """);
     }
 }

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.MoveApi;
 using MailProxy.Testing;
 
@@ -17,7 +16,7 @@ public abstract class MovingDovecots : DovecotCluster
 
     private protected override DovecotTls Tls => DovecotTls.Required;
 
-    private protected override string More => $"auth_username_chars =\nmail_location = {Location}\n";
+    private protected override string More => $"mail_location = {Location}\n";
 
     private protected override string[] MoreUsers => OddUsers;
 

@@ -1,6 +1,5 @@
 using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.Mistakes;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Routing.Tests.Contract;
 using MailProxy.Testing;
 using Xunit;

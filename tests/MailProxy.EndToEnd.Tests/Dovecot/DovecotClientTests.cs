@@ -208,7 +208,7 @@ public abstract class DovecotClientTests(DovecotCluster cluster)
         var messages = new List<string>();
         foreach (var box in boxes)
         {
-            var folder = await client.GetFolderAsync(box);
+            var folder = await client.GetFolderAsync(box.Replace('/', client.Inbox!.DirectorySeparator));
             await folder.OpenAsync(FolderAccess.ReadOnly);
             foreach (var uid in await folder.SearchAsync(SearchQuery.All))
             {

@@ -1,133 +1,155 @@
+using MailProxy.Testing;
+
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
-/// <summary>Generates a dovecot.conf (2.3) as docs/dovecot.md recommends it, with all paths in a separate folder.</summary>
+/// <summary>
+/// Makes a dovecot.conf (2.3) of the manual's or Debian's lines. It changes only paths, addresses and users.
+/// Any other setting must come from the test's options.
+/// </summary>
 internal static class DovecotConfiguration
 {
+    private const string Page = "dovecot.md";
+    private const string PrintedProxies = "192.0.2.11 192.0.2.12";
+    private const string Package = "/usr/share/dovecot";
+
+    private static readonly (string Service, string Name, int Offset, bool IsTls)[] Listeners =
+    [
+        ("imap-login", "imap", 43, false), ("imap-login", "imaps", 93, true),
+        ("pop3-login", "pop3", 10, false), ("pop3-login", "pop3s", 95, true),
+        ("lmtp", "lmtp", 24, false), ("lmtp", "lmtps", 80, true),
+        ("managesieve-login", "sieve", 41, false), ("managesieve-login", "sieves", 42, true),
+    ];
+
+    /// <summary>The owner of the mail. Dovecot refuses root, and only root can switch accounts.</summary>
+    public static string MailUser => Environment.IsPrivilegedProcess ? "nobody" : Environment.UserName;
+
     /// <summary>The file's text.</summary>
-    /// <param name="options">The server.</param>
-    /// <param name="user">
-    /// The user who starts Dovecot. All processes run as this user, unless the user is root. With root, they run as Debian's service users.
-    /// </param>
-    /// <param name="group">That user's group.</param>
-    public static string Format(DovecotOptions options, string user, string group) => options.TakesProxyHeader
-        ? "haproxy_trusted_networks = 127.0.0.1\n" + Text(options, user, group).Replace("port = ", "haproxy = yes\nport = ", StringComparison.Ordinal)
-        : Text(options, user, group);
+    /// <param name="group">The group of <see cref="MailUser"/>.</param>
+    public static string Format(DovecotOptions options, string group)
+    {
+        var start = options.Setup switch
+        {
+            DovecotSetup.Manual => Manual(options, group),
+            DovecotSetup.Debian => Debian(options),
+            _ => "!include /etc/dovecot/dovecot.conf",
+        };
 
-    private static string Text(DovecotOptions options, string user, string group) =>
-        $$"""
-        base_dir = {{options.Path("run")}}
-        state_dir = {{options.Path("state")}}
-        log_path = /dev/stderr
-        protocols = imap pop3 lmtp{{(options.HasSieve ? " sieve" : "")}}
-        listen = 127.0.0.1
+        // The plugins come first, because a section "protocol" copies the list as it is at that line.
+        return $"""
+            {string.Join('\n', options.Plugins.Select(plugin => $"mail_plugins = $mail_plugins {plugin.Name}"))}
+            {start}
+            base_dir = {options.Path("run")}
+            state_dir = {options.Path("state")}
+            log_path = /dev/stderr
+            listen = {options.Address}
+            mail_uid = {MailUser}
+            mail_gid = {group}
+            {(Environment.IsPrivilegedProcess ? "" : WithoutRoot(group))}
+            {(options.FirstPort == DovecotOptions.StandardPorts ? "" : Ports(options))}
+            {(options.TakesProxyHeader ? ProxyHeader() : "")}
+            {Tls(options.Tls)}
+            {(options.Plugins.Count == 0 ? "" : PluginSettings(options.Plugins))}
+            {options.More}
 
-        # Who may say for whom it speaks (IMAP ID, XCLIENT): the proxies.
-        login_trusted_networks = 127.0.0.1
-        login_log_format_elements = user=<%u> auth=<%{auth_user}> method=%m rip=%r lip=%l %c session=<%{session}>
-        auth_mechanisms = plain
+            """;
+    }
 
-        # The proxy's own account: SASL PLAIN, authorization identity = the user.
-        passdb {
-          driver = passwd-file
-          master = yes
-          args = {{options.Path("masters")}}
-        }
-        passdb {
-          driver = static
-          args = password={{DovecotOptions.UserPassword}}
-        }
-        userdb {
-          driver = static
-          args = home={{options.Mail}}/%u
-        }
-        mail_location = maildir:~/Maildir
-        namespace inbox {
-          inbox = yes
-          separator = /
-        }
+    /// <summary>The page's commands. They leave <c>master.password</c> in the server's folder, where they run.</summary>
+    public static string ManualCommands(DovecotOptions options)
+    {
+        var steps = PageBlock.Read(Page, "In Dovecot")
+            .Select(block => block.Commands.Replace(PrintedProxies, "127.0.0.1", StringComparison.Ordinal));
+        return $$"""
+            cp '{{options.Certificate}}' /etc/dovecot/tls.crt
+            cp '{{options.Key}}' /etc/dovecot/tls.key
 
-        service imap-login {
-          inet_listener imap {
-            port = {{options.FirstPort + 43}}
-          }
-          inet_listener imaps {
-            port = {{options.FirstPort + 93}}
-            ssl = yes
-          }
-        }
-        service pop3-login {
-          inet_listener pop3 {
-            port = {{options.FirstPort + 10}}
-          }
-          inet_listener pop3s {
-            port = {{options.FirstPort + 95}}
-            ssl = yes
-          }
-        }
-        service lmtp {
-          inet_listener lmtp {
-            port = {{options.FirstPort + 24}}
-          }
-          inet_listener lmtps {
-            port = {{options.FirstPort + 80}}
-            ssl = yes
-          }
-        }
-        {{(options.HasSieve ? Sieve(options) : "")}}
-        {{Tls(options)}}
-        {{Users(user, group)}}
-        {{options.More}}
+            # The packages are installed, and there is no systemd.
+            apt-get() { true; }
+            systemctl() { restarted=yes; }
+            {{string.Concat(steps)}}
+            test "$restarted" = yes
+            cp /etc/dovecot/master.password .
+            """;
+    }
 
-        """;
+    /// <summary>The manual's lines for doveadm's ports.</summary>
+    /// <param name="folder">The folder with <c>doveadm.password</c> and <c>stores-ca.pem</c>.</param>
+    public static string ForMoves(string folder, int dsync, int doveadm) => PageBlock.Read(Page, "For moves")[1]
+        .With("= 2425\n", $"= {dsync}\n")
+        .With("= 2480\n", $"= {doveadm}\n")
+        .With("/etc/dovecot", folder).Text;
 
-    private static string Sieve(DovecotOptions options) => $$"""
-        service managesieve-login {
-          chroot =
-          inet_listener sieve {
-            port = {{options.FirstPort + 41}}
+    private static string Manual(DovecotOptions options, string group)
+    {
+        var userdb = options.UserFile is null
+            ? $"driver = static\n  args = uid={MailUser} gid={group} home={options.Mail}/%u"
+            : $"driver = passwd-file\n  args = {options.UserFile}";
+        return PageBlock.Read(Page, "In Dovecot")[1]
+            .With("/etc/dovecot/masters", options.Path("masters"))
+            .With("/etc/dovecot/tls.crt", options.Certificate)
+            .With("/etc/dovecot/tls.key", options.Key)
+            .With(PrintedProxies, "127.0.0.1")
+            .With("SOMETHING-LONG-AND-RANDOM", DovecotOptions.UserPassword)
+            .With("driver = static\n  args = uid=vmail gid=vmail home=/var/vmail/%u", userdb).Text;
+    }
+
+    // The package copies these files to /etc/dovecot, where the host's owner may have changed them.
+    private static string Debian(DovecotOptions options)
+    {
+        var parts = System.IO.Directory.GetFiles($"{Package}/conf.d", "*.conf").Order(StringComparer.Ordinal);
+        var users = options.UserFile is null ? "" : File.ReadAllText($"{Package}/conf.d/auth-passwdfile.conf.ext");
+        return File.ReadAllText($"{Package}/dovecot.conf")
+            .Replace("!include conf.d/*.conf", string.Join('\n', parts.Select(File.ReadAllText)), StringComparison.Ordinal)
+            .Replace("!include auth-system.conf.ext", users, StringComparison.Ordinal)
+            .Replace("/etc/dovecot/users", options.UserFile, StringComparison.Ordinal)
+            .Replace("/etc/dovecot/private/dovecot.pem", options.Certificate, StringComparison.Ordinal)
+            .Replace("/etc/dovecot/private/dovecot.key", options.Key, StringComparison.Ordinal)
+            .Replace("/var/mail/%u", $"{options.Mail}/%u.inbox", StringComparison.Ordinal);
+    }
+
+    private static string Ports(DovecotOptions options) => string.Join('\n', Listeners.Select(listener => $$"""
+        service {{listener.Service}} {
+          inet_listener {{listener.Name}} {
+            port = {{options.FirstPort + listener.Offset}}
+            {{(listener.IsTls ? "ssl = yes" : "")}}
           }
-          inet_listener sieves {
-            port = {{options.FirstPort + 42}}
-            ssl = yes
-          }
+        }
+        """));
+
+    private static string ProxyHeader()
+    {
+        var block = PageBlock.Containing(Page, "haproxy_trusted_networks").With(PrintedProxies, "127.0.0.1");
+        return string.Concat(Listeners.Select(listener => block
+            .With("service imap-login", $"service {listener.Service}")
+            .With("inet_listener imap", $"inet_listener {listener.Name}").Text));
+    }
+
+    private static string Tls(DovecotTls tls) => tls switch
+    {
+        DovecotTls.None => "ssl = no\ndisable_plaintext_auth = no",
+        DovecotTls.Offered => "ssl = yes",
+        _ => "ssl = required",
+    };
+
+    private static string PluginSettings(IReadOnlyList<DovecotPlugin> plugins) => $$"""
+        protocol imap {
+          mail_plugins = $mail_plugins {{string.Join(' ', plugins.Select(plugin => $"imap_{plugin.Name}"))}}
         }
         plugin {
-          sieve = file:~/sieve;active=~/.dovecot.sieve
+        {{string.Join('\n', plugins.Select(plugin => plugin.Setting))}}
         }
         """;
 
-    private static string Tls(DovecotOptions options) => options.Tls == DovecotTls.None
-        ? """
-          ssl = no
-          disable_plaintext_auth = no
-          """
-        : $"""
-          ssl = required
-          ssl_cert = <{options.Certificate}
-          ssl_key = <{options.Key}
-          """;
-
-    // Dovecot refuses to deliver mail as root, so it needs other accounts if root starts it. If an ordinary user starts Dovecot, all its processes run as that
-    // user, because only root can switch accounts.
-    internal static string Users(string user, string group) => user == "root"
-        ? """
-          mail_uid = nobody
-          mail_gid = nogroup
-          first_valid_uid = 1
-          """
-        : $$"""
-          default_internal_user = {{user}}
-          default_internal_group = {{group}}
-          default_login_user = {{user}}
-          first_valid_uid = 1
-          service imap-login {
-            chroot =
-          }
-          service pop3-login {
-            chroot =
-          }
-          service anvil {
-            chroot =
-          }
-          """;
+    private static string WithoutRoot(string group)
+    {
+        string[] chrooted = ["imap-login", "pop3-login", "managesieve-login", "anvil"];
+        return $"""
+            default_internal_user = {MailUser}
+            default_internal_group = {group}
+            default_login_user = {MailUser}
+            mail_privileged_group =
+            first_valid_uid = 1
+            {string.Join('\n', chrooted.Select(service => $"service {service} {{\n  chroot =\n}}"))}
+            """;
+    }
 }

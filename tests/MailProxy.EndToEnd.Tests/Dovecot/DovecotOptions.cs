@@ -17,6 +17,19 @@ internal sealed record DovecotOptions(string Folder, int FirstPort, DovecotTls T
     /// <summary>The password of <see cref="MasterUser"/>.</summary>
     public const string MasterPassword = "only-the-proxy-knows";
 
+    /// <summary>The <see cref="FirstPort"/> of a Dovecot that keeps its ports, because it has a network of its own.</summary>
+    public const int StandardPorts = 0;
+
+    public DovecotSetup Setup { get; init; }
+
+    /// <summary>The address on which it listens.</summary>
+    public string Address { get; init; } = "127.0.0.1";
+
+    /// <summary>A passwd-file. It is the userdb, and with Debian's configuration also the passdb.</summary>
+    public string? UserFile { get; init; }
+
+    public IReadOnlyList<DovecotPlugin> Plugins { get; init; } = [];
+
     /// <summary>The folder of the mailboxes. Several servers may share one.</summary>
     public string Mail { get; init; } = System.IO.Path.Combine(Folder, "mail");
 
@@ -25,9 +38,6 @@ internal sealed record DovecotOptions(string Folder, int FirstPort, DovecotTls T
 
     /// <summary>True if all ports expect a PROXY header.</summary>
     public bool TakesProxyHeader { get; init; }
-
-    /// <summary>True if ManageSieve is installed. Debian ships it in a separate package.</summary>
-    public bool HasSieve { get; } = System.IO.File.Exists(SieveProgram);
 
     /// <summary>A program from Debian's ManageSieve package.</summary>
     public const string SieveProgram = "/usr/lib/dovecot/managesieve-login";

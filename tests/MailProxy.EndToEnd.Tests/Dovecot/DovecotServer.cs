@@ -1,10 +1,11 @@
+using System.Diagnostics;
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
-/// <summary>One store: a Dovecot that can be killed and restarted without losing its mail.</summary>
+/// <summary>A real Dovecot, never the system's service. It can be killed and restarted without losing its mail.</summary>
 internal sealed class DovecotServer(DovecotOptions options) : IAsyncDisposable
 {
     // If root starts Dovecot, its processes switch to other users, who must be able to traverse the folder.
@@ -14,8 +15,11 @@ internal sealed class DovecotServer(DovecotOptions options) : IAsyncDisposable
 
     public DovecotOptions Options => options;
 
+    /// <summary>A prefix for Dovecot's command line, such as one of <see cref="Namespaces"/>.</summary>
+    public string[] Within { get; init; } = [];
+
     /// <summary>The current process.</summary>
-    public DovecotProcess Process { get; private set; } = null!;
+    public WatchedProcess Process { get; private set; } = null!;
 
     /// <summary>Writes Dovecot's files and starts it.</summary>
     public async Task InstallAsync(TestAuthority authority)
@@ -27,19 +31,33 @@ internal sealed class DovecotServer(DovecotOptions options) : IAsyncDisposable
     /// <summary>Writes Dovecot's files.</summary>
     public static async Task WriteAsync(DovecotOptions options, TestAuthority authority)
     {
+        using var certificate = authority.Server();
+        await WriteAsync(options, certificate);
+    }
+
+    /// <summary>Writes Dovecot's files, with this certificate and its ECDSA key.</summary>
+    public static async Task WriteAsync(DovecotOptions options, X509Certificate2 certificate)
+    {
         System.IO.Directory.CreateDirectory(options.Folder, Passable);
         System.IO.Directory.CreateDirectory(options.Mail);
         File.SetUnixFileMode(options.Mail, Open);
-        using var certificate = authority.Server();
         await File.WriteAllTextAsync(options.Certificate, certificate.ExportCertificatePem());
         await File.WriteAllTextAsync(options.Key, certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
         await File.WriteAllTextAsync(options.Path("masters"), $"{DovecotOptions.MasterUser}:{{PLAIN}}{DovecotOptions.MasterPassword}\n");
-        var group = (await ForeignProgram.RunAsync("id", ["-gn"])).Expect(0).Output.Trim();
-        await File.WriteAllTextAsync(options.File, DovecotConfiguration.Format(options, Environment.UserName, group));
+        var group = (await ForeignProgram.RunAsync("id", ["-gn", DovecotConfiguration.MailUser])).Expect(0).Output.Trim();
+        await File.WriteAllTextAsync(options.File, DovecotConfiguration.Format(options, group));
     }
 
-    /// <summary>Starts or restarts Dovecot.</summary>
-    public async Task StartAsync() => Process = await DovecotProcess.StartAsync(options);
+    /// <summary>Starts or restarts Dovecot, and waits until its ports are open.</summary>
+    public async Task StartAsync()
+    {
+        var system = options.Setup == DovecotSetup.ManualWithCommands
+            ? Namespaces.NewSystem(options.Folder, DovecotConfiguration.ManualCommands(options))
+            : [];
+        string[] command = [.. Within, .. system, Programs.Find("dovecot")!, "-F", "-c", options.File];
+        Process = new WatchedProcess(new ProcessStartInfo(command[0], command[1..]));
+        await Process.SeeAsync("starting up for");
+    }
 
     public ValueTask DisposeAsync() => Process is null ? ValueTask.CompletedTask : Process.DisposeAsync();
 }

@@ -1,6 +1,6 @@
 using System.Text;
 using DiffEngine;
-using MailProxy.EndToEnd.Tests.Shipped;
+using MailProxy.Testing;
 using VerifyTests;
 using VerifyXunit;
 using Xunit;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MailProxy.EndToEnd.Tests.Shipped;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Examples;

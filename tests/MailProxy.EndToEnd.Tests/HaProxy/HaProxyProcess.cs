@@ -13,10 +13,8 @@ internal sealed class HaProxyProcess : WatchedProcess
     }
 
     /// <summary>Starts HAProxy with these sections after the defaults, and waits until its ports are open.</summary>
-    public static async Task<HaProxyProcess> StartAsync(TempDirectory folder, string sections)
-    {
-        var file = folder.File("haproxy.cfg");
-        await File.WriteAllTextAsync(file, $"""
+    public static Task<HaProxyProcess> StartAsync(TempDirectory folder, string sections) =>
+        StartWithFileAsync(folder, $"""
             global
                 log stderr format raw local0
                 maxconn 100
@@ -30,6 +28,12 @@ internal sealed class HaProxyProcess : WatchedProcess
             {sections}
 
             """);
+
+    /// <summary>Starts HAProxy with a complete configuration, and waits until its ports are open.</summary>
+    public static async Task<HaProxyProcess> StartWithFileAsync(TempDirectory folder, string configuration)
+    {
+        var file = folder.File("haproxy.cfg");
+        await File.WriteAllTextAsync(file, configuration);
         var process = new HaProxyProcess(new ProcessStartInfo(Programs.Find("haproxy")!, ["-W", "-f", file]));
         await process.SeeAsync("Loading success");
         return process;

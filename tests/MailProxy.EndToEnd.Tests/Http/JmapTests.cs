@@ -23,7 +23,7 @@ public sealed class JmapTests : IDisposable
     public async Task Mail_is_found_by_the_domain_and_stays_while_the_user_moves()
     {
         ForeignProgram.Require(PageCyrus.Program, PageCyrus.WebProgram, "saslpasswd2", "swaks");
-        Assert.SkipUnless(await PageDovecot.IsPossibleAsync(), "the page writes below /etc: that takes root, and mounts of one's own");
+        Assert.SkipUnless(await Namespaces.CanMountAsync(), "the page writes below /etc: that takes root, and mounts of one's own");
         var (lmtp, web) = (HeldPort.Take(), new[] { HeldPort.Take(), HeldPort.Take() });
         await using var cyrus = await PageCyrus.StartWebAsync(_folder.Path, lmtp, web, WebProxy.User, "secret");
         (await ForeignProgram.RunAsync(

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Routing.Tests.Contract;
+using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Installed;
 
@@ -16,8 +16,8 @@ internal sealed class GuardedConsul : IAsyncDisposable
     public string Address => _agent.Options.Address!;
 
     /// <summary>Returns the documented policy whose first line begins with this comment.</summary>
-    public static string Policy(string role) => ShippedFile.Read("docs", "routing.md").Split("```hcl\n")
-        .Single(block => block.StartsWith($"# {role}", StringComparison.Ordinal)).Split("```")[0];
+    public static string Policy(string role) => PageBlock.Read("routing.md")
+        .Single(block => block.Text.StartsWith($"# {role}", StringComparison.Ordinal)).Text;
 
     public async Task StartAsync()
     {

@@ -4,7 +4,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Many;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Routing.Tests.Contract;
 using MailProxy.Testing;
 using Xunit;

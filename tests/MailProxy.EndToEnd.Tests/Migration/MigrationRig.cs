@@ -20,6 +20,7 @@ internal sealed class MigrationRig : IAsyncDisposable
         | UnixFileMode.OtherExecute;
 
     private readonly Stack<IAsyncDisposable> _parts = new();
+    private readonly int _oldFirstPort = PortBase.FindForDovecot();
     private EmbeddedConsulAgent? _consul;
 
     public MigrationRig() => File.SetUnixFileMode(Folder.Path, Passable);
@@ -29,7 +30,7 @@ internal sealed class MigrationRig : IAsyncDisposable
     public TempDirectory Folder { get; } = new();
 
     /// <summary>The port of the old proxy.</summary>
-    public int OldPort { get; } = HeldPort.Take();
+    public int OldPort => _oldFirstPort + 43;
 
     /// <summary>The port of the new proxy.</summary>
     public int NewPort { get; } = HeldPort.Take();
@@ -58,10 +59,11 @@ internal sealed class MigrationRig : IAsyncDisposable
         System.IO.Directory.CreateDirectory(shared);
         File.SetUnixFileMode(shared, (UnixFileMode)0b111_111_111);
         Stores = [.. from number in new[] { 2, 3 }
-                     let location = isShared ? $"\nmail_location = maildir:{shared}/%u" : ""
+                     let location = isShared ? $"mail_location = maildir:{shared}/%u" : ""
                      select Add(new DovecotServer(new DovecotOptions(Folder.File($"dovecot-{number}"), first, DovecotTls.None)
                      {
-                         More = $"listen = 127.0.0.{number}{location}",
+                         Address = $"127.0.0.{number}",
+                         More = location,
                      }))];
         await Task.WhenAll(Stores.Select(store => store.InstallAsync(new TestAuthority())));
         _consul = Add(await EmbeddedConsulAgent.StartAsync(
@@ -69,33 +71,16 @@ internal sealed class MigrationRig : IAsyncDisposable
     }
 
     /// <summary>Starts the old proxy: a Dovecot that only forwards sessions.</summary>
-    public async Task<DovecotProcess> StartDovecotProxyAsync(string users, string configuration)
+    public async Task<WatchedProcess> StartDovecotProxyAsync(string users, string configuration)
     {
-        var options = new DovecotOptions(Folder.File("proxy"), OldPort, DovecotTls.None);
-        System.IO.Directory.CreateDirectory(options.Folder, Passable);
         await File.WriteAllTextAsync(Folder.File("passwd"), users);
-        var group = (await ForeignProgram.RunAsync("id", ["-gn"])).Expect(0).Output.Trim();
-        await File.WriteAllTextAsync(options.File, $$"""
-            base_dir = {{options.Path("run")}}
-            state_dir = {{options.Path("state")}}
-            log_path = /dev/stderr
-            listen = 127.0.0.1
-            protocols = imap
-            ssl = no
-            disable_plaintext_auth = no
-            {{DovecotConfiguration.Users(Environment.UserName, group)}}
-            service imap-login {
-              inet_listener imap {
-                port = {{OldPort}}
-              }
-              inet_listener imaps {
-                port = 0
-              }
-            }
-            {{configuration}}
-
-            """);
-        return Add(await DovecotProcess.StartAsync(options));
+        var proxy = Add(new DovecotServer(new DovecotOptions(Folder.File("proxy"), _oldFirstPort, DovecotTls.Offered)
+        {
+            Setup = DovecotSetup.Debian,
+            More = configuration,
+        }));
+        await proxy.InstallAsync(new TestAuthority());
+        return proxy.Process;
     }
 
     /// <summary>Starts the clients. At first they log in through the old proxy.</summary>

@@ -1,7 +1,6 @@
 using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.Installed;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Testing;
 using MailProxy.Testing.Mistakes;
 
@@ -39,17 +38,13 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
             plugin {
               sieve = file:{{Disk}}/%u/sieve;active={{Disk}}/%u/.dovecot.sieve
             }
-            service imap-login {
-              service_count = 0
-            }
 
             """;
         if (store.IsDovecot)
         {
             ports["dsync"] = HeldPort.Take();
             ports["doveadm"] = HeldPort.Take();
-            text += PageBlock.Read("dovecot.md", "For moves")[1].Text.Replace("= 2425\n", $"= {ports["dsync"]}\n")
-                .Replace("= 2480\n", $"= {ports["doveadm"]}\n").Replace("/etc/dovecot", files.Folder);
+            text += DovecotConfiguration.ForMoves(files.Folder, ports["dsync"], ports["doveadm"]);
         }
         else
         {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
 using Xunit;
@@ -6,12 +5,12 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Nginx;
 
 /// <summary>A real nginx mail proxy as a child process, never the system's service.</summary>
-internal sealed class NginxProcess : WatchedProcess
+internal sealed class NginxProcess : NginxServer
 {
     private const string Module = "/usr/lib/nginx/modules/ngx_mail_module.so";
 
-    private NginxProcess(ProcessStartInfo start, NginxPorts ports)
-        : base(start) => Ports = ports;
+    private NginxProcess(TempDirectory folder, string authUrl, NginxPorts ports)
+        : base(folder, Format(folder, authUrl, ports)) => Ports = ports;
 
     public NginxPorts Ports { get; }
 
@@ -31,25 +30,14 @@ internal sealed class NginxProcess : WatchedProcess
             folder.File("nginx.key"),
             System.Security.Cryptography.X509Certificates.ECDsaCertificateExtensions.GetECDsaPrivateKey(certificate)!.ExportPkcs8PrivateKeyPem());
         var ports = new NginxPorts(HeldPort.Take(), HeldPort.Take(), HeldPort.Take(), HeldPort.Take());
-        var file = folder.File("nginx.conf");
-        await File.WriteAllTextAsync(file, Format(folder, authUrl, ports));
-        var process = new NginxProcess(new ProcessStartInfo(Programs.Find("nginx")!, ["-c", file, "-p", folder.Path, "-e", "stderr"]), ports);
-
-        // nginx logs this at the level "notice" once it listens.
-        await process.SeeAsync("start worker process ");
+        var process = new NginxProcess(folder, authUrl, ports);
+        await process.ListensAsync();
         return process;
     }
 
     private static string Format(TempDirectory folder, string authUrl, NginxPorts ports) =>
         $$"""
         load_module {{Module}};
-        daemon off;
-        master_process on;
-        worker_processes 1;
-        pid {{folder.File("nginx.pid")}};
-        error_log stderr notice;
-        {{(Environment.UserName == "root" ? "user root;" : "")}}
-        events { worker_connections 64; }
         mail {
           server_name mail.example.org;
           auth_http {{authUrl}};

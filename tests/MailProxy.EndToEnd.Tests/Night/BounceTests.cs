@@ -1,7 +1,6 @@
 using System.Text.Json;
 using MailProxy.EndToEnd.Tests.Relaying;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Testing;
 using Xunit;
 

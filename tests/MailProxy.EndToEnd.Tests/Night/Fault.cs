@@ -108,7 +108,7 @@ internal sealed record Fault(string Name, string Says, int Exit, string Alert, F
             await dovecot.RegisterAsync(cluster);
         }
 
-        var recipe = Shipped.PageBlock.Read("after-a-disaster.md", "Consul is lost")[0].Text;
+        var recipe = PageBlock.Read("after-a-disaster.md", "Consul is lost")[0].Text;
         (await ForeignProgram.RunAsync("bash", ["-euc", $$"""
             set -o pipefail
             mailproxy() { {{string.Join(' ', MailProxyProcess.Command)}} "$@" --config {{cluster.File("proxy-1.json")}}; }

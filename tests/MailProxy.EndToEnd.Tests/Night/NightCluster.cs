@@ -4,7 +4,6 @@ using MailKit.Security;
 using MailProxy.EndToEnd.Tests.Installed;
 using MailProxy.EndToEnd.Tests.Relaying;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Testing;
 using MimeKit;
 using Xunit;
@@ -99,7 +98,11 @@ internal sealed class NightCluster : IAsyncDisposable
     public Task StartSecondProxyAsync() =>
         (Cluster.Nodes[SecondProxy] = MailProxyProcess.Start("proxy", "--config", Cluster.File($"{SecondProxy}.json"))).SeeAsync(" serves ");
 
-    public async Task ResizeDiskAsync(string size) => (await ForeignProgram.RunAsync("mount", ["-o", $"remount,size={size}", _disk.Path])).Expect(0);
+    public async Task ResizeDiskAsync(string size)
+    {
+        Assert.True(_isMounted, "Only the full form has a disk of its own.");
+        (await ForeignProgram.RunAsync("mount", ["-o", $"remount,size={size}", _disk.Path])).Expect(0);
+    }
 
     /// <summary>Runs <c>mailproxy status</c> in a terminal on the proxy's machine.</summary>
     public async Task<(int Exit, string Output)> StatusAsync()
@@ -143,6 +146,7 @@ internal sealed class NightCluster : IAsyncDisposable
         Relay = await SmtpSink.StartAsync(HeldPort.Take());
         if (isFull)
         {
+            Assert.True(await Namespaces.AreOwnAsync("--mount"), "This would mount a disk on the host. Use tests/chaos/night.");
             (await ForeignProgram.RunAsync("mount", ["-t", "tmpfs", "-o", "size=8g", "tmpfs", _disk.Path])).Expect(0);
             _isMounted = true;
             (Directory, Replica) = (await PostgresServer.StartAsync(), await PostgresServer.StartAsync());

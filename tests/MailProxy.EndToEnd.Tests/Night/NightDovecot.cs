@@ -17,11 +17,9 @@ internal sealed class NightDovecot : IAsyncDisposable
 
     public NightDovecot() => _server = new(new(_folder.File(Id), PortBase.FindForDovecot(), DovecotTls.Required)
     {
+        UserFile = _folder.File("users"),
+        Plugins = [DovecotPlugin.Quota],
         More = $$"""
-            mail_plugins = quota
-            plugin {
-              quota = maildir:User
-            }
             service imap {
               executable = imap postlogin
             }
@@ -40,16 +38,11 @@ internal sealed class NightDovecot : IAsyncDisposable
 
     public async Task StartAsync(InstalledCluster cluster)
     {
-        var options = _server.Options;
         File.SetUnixFileMode(_folder.Path, Readable);
-        await DovecotServer.WriteAsync(options, cluster.Issuer);
-        var text = await File.ReadAllTextAsync(options.File);
-        await File.WriteAllTextAsync(options.File, text.Replace(
-            $"driver = static\n  args = home={options.Mail}/%u", $"driver = passwd-file\n  args = {_folder.File("users")}", StringComparison.Ordinal));
         await File.WriteAllTextAsync(_folder.File("postlogin"), $"#!/bin/sh\n[ -e {_folder.File("slow")} ] && /bin/sleep 20\nexec \"$@\"\n");
         File.SetUnixFileMode(_folder.File("postlogin"), Readable);
         await KnowUsersAsync(true);
-        await _server.StartAsync();
+        await _server.InstallAsync(cluster.Issuer);
         await RegisterAsync(cluster);
     }
 

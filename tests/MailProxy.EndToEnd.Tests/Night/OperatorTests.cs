@@ -1,6 +1,5 @@
 using MailProxy.EndToEnd.Tests.Moves;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Testing;
 using Xunit;
 

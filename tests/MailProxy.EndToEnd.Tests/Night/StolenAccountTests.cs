@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Moves;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Testing;
 using Xunit;
 

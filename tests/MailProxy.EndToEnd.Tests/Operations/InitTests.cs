@@ -1,5 +1,6 @@
 using MailProxy.EndToEnd.Tests.Certificates;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.MoveApi;
 using MailProxy.Testing;
 using Xunit;
 
@@ -51,9 +52,10 @@ public sealed class InitTests : IDisposable
     [Fact]
     public async Task A_web_server_on_the_port_for_acme_is_a_warning()
     {
-        ForeignProgram.Require("unshare", "python3");
+        ForeignProgram.Require("unshare", "ip", "python3");
         var output = await _files.RunAsync($"""
-            unshare --map-root-user --net python3 -c 'import socket, subprocess, sys; web = socket.create_server(("", 80)); subprocess.run(sys.argv[1:])' \
+            {ShellWord.Of(Namespaces.Tool)} new --map-root-user --net -- \
+              python3 -c 'import socket, subprocess, sys; web = socket.create_server(("", 80)); subprocess.run(sys.argv[1:])' \
               {Program} init --folder etc {Flags} --store reference --users file --certificate acme --acme-server https://ca.example/directory < /dev/null
             """);
         Assert.Matches("Warning: ACME needs a port.*:80.*set Acme:Listen", output);

@@ -89,9 +89,9 @@ public sealed class MixedCluster : IAsyncLifetime
         var (doveadm, dsync) = (HeldPort.Take(), HeldPort.Take());
         await File.WriteAllTextAsync(_folder.File("doveadm.password"), InstalledCluster.DoveadmPassword);
         var moving = PageBlock.Read("moving-in.md", "Prepare a new Dovecot");
-        var text = PageBlock.Read("dovecot.md", "For moves")[1].Text.Replace("2425", $"{dsync}").Replace("2480", $"{doveadm}").Replace("/etc/dovecot", _folder.Path)
-            + PageBlock.Read("dovecot.md", "Less memory and CPU")[0].Text.Replace("vmail", Environment.UserName == "root" ? "nobody" : Environment.UserName)
-            + $"auth_username_chars =\nmail_location = {location}\nprotocol lmtp {{\nmail_plugins = $mail_plugins sieve\n}}\n" + moving[0].Text
+        var text = DovecotConfiguration.ForMoves(_folder.Path, dsync, doveadm)
+            + PageBlock.Read("dovecot.md", "Less memory and CPU")[0].With("vmail", DovecotConfiguration.MailUser).Text
+            + $"mail_location = {location}\n" + moving[0].Text
             + (importsFrom is null ? "" : (moving[1].Text + (keepsOddUidls ? moving[2].Text : "")).Replace("old.example.org", "localhost")
                 .Replace("= 993", $"= {_sources[importsFrom].Imaps}").Replace("= 110", $"= {_sources[importsFrom].Pop3}")
                 .Replace("mailproxy", DovecotOptions.MasterUser).Replace("MASTER-PASSWORD", DovecotOptions.MasterPassword));
@@ -106,16 +106,17 @@ public sealed class MixedCluster : IAsyncLifetime
     internal async Task<string> CyrusAsync()
     {
         var cluster = Cluster;
-        Assert.SkipUnless(File.Exists(Path.Combine(CyrusPrograms, "imapd")) && await PageDovecot.IsPossibleAsync(), "needs root, and Cyrus from tests/install");
+        Assert.SkipUnless(File.Exists(Path.Combine(CyrusPrograms, "imapd")) && await Namespaces.CanMountAsync(), "needs root, and Cyrus from tests/install");
         if (_cyrus is null)
         {
             var folder = System.IO.Directory.CreateDirectory(_folder.File("cyrus")).FullName;
             Array.ForEach(["tls.crt", "tls.key", "proxies-ca.pem"], file => File.Copy(cluster.File(file), Path.Combine(folder, file)));
+            Array.ForEach(["imapd", "pop3d"], file => File.Copy(Path.Combine(CyrusPrograms, file), Path.Combine(folder, file)));
             int[] ports = [.. Enumerable.Range(0, 5).Select(_ => HeldPort.Take())];
             _cyrus = await PageCyrus.StartAsync(folder, ports[2], ports[3], $$"""
-                mkdir /run/programs && cp {{CyrusPrograms}}/{imapd,pop3d} /run/programs
+                install -D -t /run/programs imapd pop3d
                 sed -i 's/^proxyservers:.*/proxyservers: {{DovecotOptions.MasterUser}} proxy-1/; s/^lmtp_admins:.*/lmtp_admins: proxy-1/' /etc/imapd.conf
-                printf 'sasl_pwcheck_method: auxprop\nsasl_auxprop_plugin: sasldb\nservername: cyrus\npopminpoll: 0\n' >> /etc/imapd.conf
+                printf 'sasl_pwcheck_method: auxprop\nsasl_auxprop_plugin: sasldb\nservername: cyrus\n' >> /etc/imapd.conf
                 echo {{DovecotOptions.MasterPassword}} | saslpasswd2 -p -c -u cyrus {{DovecotOptions.MasterUser}}
                 chown cyrus /etc/sasldb2
                 cat > /run/services <<END

@@ -1,6 +1,5 @@
 using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Testing;
 using Xunit;
 using static MailProxy.EndToEnd.Tests.OtherStores.MixedCluster;

@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
-using MailProxy.EndToEnd.Tests.Many;
 using MailProxy.EndToEnd.Tests.Installed;
+using MailProxy.EndToEnd.Tests.Many;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Testing;
 using Xunit;
 using static MailProxy.EndToEnd.Tests.OtherStores.MixedCluster;

@@ -1,5 +1,5 @@
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Package;

@@ -1,13 +1,14 @@
 using System.Diagnostics;
+using System.Globalization;
+using System.Text.RegularExpressions;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Package;
 
 /// <summary>A throwaway Debian with a real systemd and without .NET (tests/tools/machine). The package's file is /mnt/mailproxy.deb.</summary>
-internal sealed class Machine : WatchedProcess
+internal sealed partial class Machine : WatchedProcess
 {
     private readonly TempDirectory _folder;
 
@@ -15,16 +16,15 @@ internal sealed class Machine : WatchedProcess
         : base(start) => _folder = folder;
 
     /// <summary>The process id of the machine's systemd, as seen from the host.</summary>
-    public string Init { get; private set; } = "";
+    public int Init { get; private set; }
 
     /// <summary>Skips the test if no machine can run here.</summary>
     public static async Task RequireAsync()
     {
         ForeignProgram.Require("systemd-nspawn", "nsenter", "findmnt", "pgrep");
-        using var folder = new TempDirectory();
-        var mounts = await ForeignProgram.RunAsync(
-            "unshare", ["--mount", "--pid", "--fork", "sh", "-c", $"mount -t tmpfs tmpfs {folder.Path} && grep -q overlay /proc/filesystems && test -w /sys/fs/cgroup"]);
-        Assert.SkipWhen(mounts.ExitCode != 0, "a machine with systemd needs root, overlayfs, and control groups that may be written");
+        var kernel = await ForeignProgram.RunAsync("sh", ["-c", "grep -q overlay /proc/filesystems && test -w /sys/fs/cgroup"]);
+        var canBoot = kernel.ExitCode == 0 && await Namespaces.CanMountAsync();
+        Assert.SkipUnless(canBoot, "a machine with systemd needs root, overlayfs, and control groups that may be written");
     }
 
     /// <summary>Boots a machine on which the package is not installed yet.</summary>
@@ -36,10 +36,23 @@ internal sealed class Machine : WatchedProcess
         var root = Environment.GetEnvironmentVariable("TESTED_ROOT") ?? "/";
         string[] arguments = [root, folder.Path, $"--bind-ro={await BuiltPackage.FileAsync()}:/mnt/mailproxy.deb", .. options];
         var machine = new Machine(new ProcessStartInfo(ShippedFile.Path("tests", "tools", "machine"), arguments) { RedirectStandardInput = true }, folder);
-        machine.Init = (await machine.SeeAsync("Its init is process")).Split(' ')[^1].TrimEnd('.');
-        await machine.RunAsync($"systemctl set-environment MAILPROXY__Rehearsal=0s {string.Join(' ', ShortLived.Assignments)}");
-        return machine;
+        try
+        {
+            var announced = InitLine().Match(await machine.SeeAsync("Its init is process"));
+            Assert.True(announced.Success, machine.Output);
+            machine.Init = int.Parse(announced.Groups["process"].Value, CultureInfo.InvariantCulture);
+            await machine.RunAsync($"systemctl set-environment MAILPROXY__Rehearsal=0s {string.Join(' ', ShortLived.Assignments)}");
+            return machine;
+        }
+        catch
+        {
+            await machine.DisposeAsync();
+            throw;
+        }
     }
+
+    /// <summary>Returns the prefix for a command that runs in these namespaces of the machine.</summary>
+    public string[] Enter(params string[] kinds) => Namespaces.Enter(Id, Init, kinds);
 
     /// <summary>Runs commands as root, and returns all that they print. Each of them must succeed.</summary>
     public async Task<string> RunAsync(string commands)
@@ -54,8 +67,7 @@ internal sealed class Machine : WatchedProcess
     }
 
     public Task<ProgramResult> TryAsync(string commands) => ForeignProgram.RunAsync(
-        "nsenter",
-        ["--all", "--target", Init, "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", .. ShortLived.Assignments,
+        [.. Enter("--all"), "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", .. ShortLived.Assignments,
             "bash", "-ec", $"cd; exec 2>&1\n{commands}"],
         patience: TimeSpan.FromMinutes(5));
 
@@ -69,4 +81,7 @@ internal sealed class Machine : WatchedProcess
         await base.DisposeAsync();
         _folder.Dispose();
     }
+
+    [GeneratedRegex(@"^Its init is process (?<process>[0-9]+)\.$")]
+    private static partial Regex InitLine();
 }

@@ -90,7 +90,7 @@ public sealed class MailProgramTests
     public async Task The_dialogues_of_desktop_and_telephone_programs_work()
     {
         await using var node = await ServingMachine.StartAsync();
-        var files = System.IO.Directory.GetFiles(Shipped.ShippedFile.Path("tests", "MailProxy.EndToEnd.Tests", "Package", "Dialogues")).Order().ToList();
+        var files = System.IO.Directory.GetFiles(ShippedFile.Path("tests", "MailProxy.EndToEnd.Tests", "Package", "Dialogues")).Order().ToList();
         Assert.Equal(4, files.Count);
         foreach (var file in files)
         {

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.HaProxy;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
+using MailProxy.MoveApi;
 using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Package;
@@ -62,8 +62,10 @@ internal sealed class RollingCluster(DevClusterFixture cluster) : IAsyncDisposab
     /// <param name="count">The number of machines to upgrade, beginning with the first.</param>
     public async Task<ProgramResult> UpgradeAsync(string package, int count, params string[] options)
     {
-        await File.WriteAllTextAsync(_folder.File("shell"), """exec nsenter --all --target "$1" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin sh -c "$2" """);
-        var nodes = _machines.Take(count).Select((machine, index) => $"node-{index + 1}={machine.Init}");
+        await File.WriteAllTextAsync(_folder.File("shell"), $$"""
+            exec {{ShellWord.Of(Namespaces.Tool)}} enter "${1%-*}" "${1#*-}" --all -- env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin sh -c "$2"
+            """);
+        var nodes = _machines.Take(count).Select((machine, index) => $"node-{index + 1}={machine.Id}-{machine.Init}");
         return await ForeignProgram.RunAsync(
             ShippedFile.Path("deploy", "rolling-upgrade"), [package, .. nodes, "--shell", $"sh {_folder.File("shell")}", "--settle", "2", .. options],
             patience: TimeSpan.FromMinutes(15));

@@ -61,24 +61,16 @@ public sealed class ForeignStoreTests : IAsyncLifetime
         ForeignProgram.Require("dovecot");
         ForeignProgram.Require("swaks");
         PostfixServer.Require();
-        var postfix = await PostfixServer.StartAsync(
-            _folder, "sender", _authority, "smtpd_relay_restrictions = permit_mynetworks, reject",
-            $"default_transport = {transport}:[127.0.0.1]:{_node!.Port(listener)}");
-        try
+        await using var postfix = await PostfixServer.StartAsync(
+            _folder, "sender", _authority, PostfixOptions.SendingBy(transport, _node!.Port(listener)));
+        var recipients = Enumerable.Range(1, Users).Select(NameOf).ToArray();
+        (await ForeignProgram.RunAsync("swaks", [
+            "--server", "127.0.0.1", "--port", postfix.Port.ToString(CultureInfo.InvariantCulture), "--from", "me@example.net", "--to",
+            string.Join(',', recipients)])).Expect(0);
+        foreach (var recipient in recipients)
         {
-            var recipients = Enumerable.Range(1, Users).Select(NameOf).ToArray();
-            (await ForeignProgram.RunAsync("swaks", [
-                "--server", "127.0.0.1", "--port", postfix.Port.ToString(CultureInfo.InvariantCulture), "--from", "me@example.net", "--to",
-                string.Join(',', recipients)])).Expect(0);
-            foreach (var recipient in recipients)
-            {
-                Assert.Contains("status=sent", await postfix.SeeInLogAsync($"to=<{recipient}>"), StringComparison.Ordinal);
-                Assert.Equal(1, CopiesOf(recipient));
-            }
-        }
-        finally
-        {
-            await postfix.StopAsync();
+            Assert.Contains("status=sent", await postfix.SeeInLogAsync($"to=<{recipient}>"), StringComparison.Ordinal);
+            Assert.Equal(1, CopiesOf(recipient));
         }
     }
 

@@ -62,26 +62,21 @@ public sealed class MilterBesidePostfixTests : IDisposable
         var told = OfLastSession(notes());
 
         // Postfix delivers to the same store through our LMTP listener, which uses no milter.
-        var postfix = await PostfixServer.StartAsync(
-            _folder, "beside", _authority, "myhostname = mail.example.org", "smtpd_relay_restrictions = permit_mynetworks, reject",
-            "local_header_rewrite_clients =",
+        var options = new PostfixOptions(
+            "myhostname = mail.example.org", "local_header_rewrite_clients =",
             $"default_transport = lmtp:inet:127.0.0.1:{node.Port("lmtp")}", $"smtpd_milters = {socket}", "milter_default_action = tempfail",
             "milter_connect_macros = j _ {daemon_addr} {client_addr} {client_name} {client_ptr}");
-        try
-        {
-            var file = _folder.File("message");
-            await File.WriteAllTextAsync(file, Message[..^2], Encoding.Latin1);
-            (await ForeignProgram.RunAsync(
-                "swaks",
-                ["--server", "127.0.0.1", "--port", postfix.Port.ToString(CultureInfo.InvariantCulture), "--from", "alice@example.org", "--to",
-                    "carol@example.org", "--data", "@" + file, "--timeout", "120"])).Expect(0);
-            await postfix.SeeInLogAsync("to=<carol@example.org>", "status=sent");
-            Assert.DoesNotContain("overriding earlier entry", postfix.Log, StringComparison.Ordinal);
-        }
-        finally
-        {
-            await postfix.StopAsync();
-        }
+
+        // The milter's socket is outside Debian's chroot.
+        await using var postfix = await PostfixServer.StartAsync(_folder, "beside", _authority, options with { IsChrooted = false });
+        var file = _folder.File("message");
+        await File.WriteAllTextAsync(file, Message[..^2], Encoding.Latin1);
+        (await ForeignProgram.RunAsync(
+            "swaks",
+            ["--server", "127.0.0.1", "--port", postfix.Port.ToString(CultureInfo.InvariantCulture), "--from", "alice@example.org", "--to",
+                "carol@example.org", "--data", "@" + file, "--timeout", "120"])).Expect(0);
+        await postfix.SeeInLogAsync("to=<carol@example.org>", "status=sent");
+        Assert.DoesNotContain("overriding earlier entry", postfix.Log, StringComparison.Ordinal);
 
         return (Compared(ours), Compared((await node.InboxAsync("carol@example.org"))[^1]), told, OfLastSession(notes()));
     }

@@ -19,38 +19,35 @@ public sealed class RelayPoolTests : IDisposable
     {
         ForeignProgram.Require("swaks");
         PostfixServer.Require();
-        var relay = await PostfixServer.StartAsync(_folder, "relay-1", _authority);
-        try
-        {
-            await File.WriteAllTextAsync(_folder.File("ca.pem"), _authority.Authorities.ExportCertificatePems());
-            using var dead = new HeldPort();
-            await using var node =
-                await RelayingNode.StartAsync(_folder, stores: 1, configuration => configuration["Relay"] = new System.Text.Json.Nodes.JsonObject
-                {
-                    ["Smarthost"] = $"127.0.0.1:{dead.Port}, 127.0.0.1:{relay.Port}",
-                    ["SmarthostTls"] = "starttls",
-                    ["Authorities"] = _folder.File("ca.pem"),
-                    ["TellClient"] = true,
-                });
-            var sent = await node.SubmitAsync(
-                Messages.Make("to-others"), "alice@example.org", "friend@elsewhere.example,alice@example.org", "sales@example.org");
-            sent.Expect(0);
-            await relay.SeeInLogAsync("client=", "[127.0.0.1]", "sasl_method=XCLIENT", "sasl_username=alice@example.org");
-            await relay.SeeInLogAsync("from=<sales@example.org>", "nrcpt=1");
-            await relay.SeeInLogAsync("to=<friend@elsewhere.example>", "status=sent");
-            await relay.SeeInLogAsync("TLS connection established from");
-            Assert.Equal(
-                Messages.Make("to-others"),
-                Messages.WithoutTrace(System.Text.Encoding.Latin1.GetBytes(Assert.Single(await node.InboxAsync("alice@example.org")))));
+        await using var relay = await PostfixServer.StartAsync(
+            _folder, "relay-1", _authority, new(PostfixOptions.RelayLines, "smtpd_tls_loglevel = 1"));
+        await File.WriteAllTextAsync(_folder.File("ca.pem"), _authority.Authorities.ExportCertificatePems());
+        using var dead = new HeldPort();
+        await using var node =
+            await RelayingNode.StartAsync(_folder, stores: 1, configuration => configuration["Relay"] = new System.Text.Json.Nodes.JsonObject
+            {
+                ["Smarthost"] = $"127.0.0.1:{dead.Port}, 127.0.0.1:{relay.Port}",
+                ["SmarthostTls"] = "starttls",
+                ["Authorities"] = _folder.File("ca.pem"),
+                ["TellClient"] = true,
+            });
 
-            var refused = await node.SubmitAsync(Messages.Make("forged"), "alice@example.org", "friend@elsewhere.example", "bob@example.org");
-            Assert.Contains("553 5.7.1 This sender address is not yours.", refused.Output, StringComparison.Ordinal);
-            Assert.DoesNotContain("from=<bob@example.org>", relay.Log, StringComparison.Ordinal);
-        }
-        finally
-        {
-            await relay.StopAsync();
-        }
+        // The client is outside the relay's mynetworks, so only its login permits the message.
+        var sent = await node.SubmitAsync(
+            Messages.Make("to-others"), "alice@example.org", "friend@elsewhere.example,alice@example.org", "sales@example.org",
+            client: "127.0.0.77");
+        sent.Expect(0);
+        await relay.SeeInLogAsync("client=", "[127.0.0.77]", "sasl_method=XCLIENT", "sasl_username=alice@example.org");
+        await relay.SeeInLogAsync("from=<sales@example.org>", "nrcpt=1");
+        await relay.SeeInLogAsync("to=<friend@elsewhere.example>", "status=sent");
+        await relay.SeeInLogAsync("TLS connection established from");
+        Assert.Equal(
+            Messages.Make("to-others"),
+            Messages.WithoutTrace(System.Text.Encoding.Latin1.GetBytes(Assert.Single(await node.InboxAsync("alice@example.org")))));
+
+        var refused = await node.SubmitAsync(Messages.Make("forged"), "alice@example.org", "friend@elsewhere.example", "bob@example.org");
+        Assert.Contains("553 5.7.1 This sender address is not yours.", refused.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("from=<bob@example.org>", relay.Log, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -28,22 +28,14 @@ public sealed class SendingServersTests : IDisposable
         ForeignProgram.Require("swaks");
         PostfixServer.Require();
         await using var node = await StartAsync();
-        var postfix = await PostfixServer.StartAsync(
-            _folder, "sender", _authority, "smtpd_relay_restrictions = permit_mynetworks, reject",
-            $"default_transport = {transport}:[127.0.0.1]:{node.Port(listener)}");
-        try
-        {
-            (await ForeignProgram.RunAsync("swaks", [
-                "--server", "127.0.0.1", "--port", postfix.Port.ToString(CultureInfo.InvariantCulture), "--from", "me@example.net", "--to",
-                "alice@example.org,bob@example.org,nobody@example.org", "--header", $"Subject: by {transport}"])).Expect(0);
-            await postfix.SeeInLogAsync("to=<alice@example.org>", "status=sent");
-            await postfix.SeeInLogAsync("to=<bob@example.org>", "status=sent");
-            await postfix.SeeInLogAsync("to=<nobody@example.org>", "status=bounced", "5.1.1");
-        }
-        finally
-        {
-            await postfix.StopAsync();
-        }
+        await using var postfix = await PostfixServer.StartAsync(
+            _folder, "sender", _authority, PostfixOptions.SendingBy(transport, node.Port(listener)));
+        (await ForeignProgram.RunAsync("swaks", [
+            "--server", "127.0.0.1", "--port", postfix.Port.ToString(CultureInfo.InvariantCulture), "--from", "me@example.net", "--to",
+            "alice@example.org,bob@example.org,nobody@example.org", "--header", $"Subject: by {transport}"])).Expect(0);
+        await postfix.SeeInLogAsync("to=<alice@example.org>", "status=sent");
+        await postfix.SeeInLogAsync("to=<bob@example.org>", "status=sent");
+        await postfix.SeeInLogAsync("to=<nobody@example.org>", "status=bounced", "5.1.1");
 
         foreach (var user in new[] { "alice@example.org", "bob@example.org" })
         {

@@ -8,7 +8,7 @@ namespace MailProxy.EndToEnd.Tests.Rig;
 internal static class ExampleFiles
 {
     /// <summary>The folder config/ of the checkout.</summary>
-    public static string Source { get; } = Find();
+    public static string Source { get; } = ShippedFile.Path("config");
 
     /// <summary>Writes all files that the examples refer to.</summary>
     public static void Make(TempDirectory folder)
@@ -32,18 +32,5 @@ internal static class ExampleFiles
         File.WriteAllText(folder.File("admin.token"), "anotherLongAndRandomOne\n");
         File.WriteAllText(folder.File("consul.token"), $"{Guid.NewGuid()}\n");
         File.WriteAllText(folder.File("operator.token"), $"{Guid.NewGuid()}\n");
-    }
-
-    private static string Find()
-    {
-        for (DirectoryInfo? folder = new(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            if (File.Exists(Path.Combine(folder.FullName, "MailProxy.sln")))
-            {
-                return Path.Combine(folder.FullName, "config");
-            }
-        }
-
-        throw new InvalidOperationException($"MailProxy.sln is in no folder above {AppContext.BaseDirectory}: run the tests from a checkout");
     }
 }

@@ -19,6 +19,10 @@ internal static class ForeignProgram
         }
     }
 
+    /// <summary>Runs a command line whose first word is the program.</summary>
+    public static Task<ProgramResult> RunAsync(string[] command, TimeSpan? patience = null) =>
+        RunAsync(command[0], command[1..], patience: patience);
+
     /// <summary>Runs a program, and writes <paramref name="input"/> to its standard input.</summary>
     public static async Task<ProgramResult> RunAsync(
         string name, IEnumerable<string> arguments, string input = "", IReadOnlyDictionary<string, string>? environment = null, TimeSpan? patience = null)

@@ -8,8 +8,8 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Rig;
 
 /// <summary>
-/// A real Postfix with its own configuration, queue and log, separate from the system's. It offers STARTTLS, and accepts mail if XCLIENT says that the sender
-/// has logged in. It discards all mail instead of forwarding it, so tests check its log.
+/// A real Postfix with Debian's settings, and with its own files, queue and log, separate from the system's.
+/// It discards mail for the Internet, so tests check its log.
 /// </summary>
 internal sealed class PostfixServer : WatchedProcess
 {
@@ -40,18 +40,24 @@ internal sealed class PostfixServer : WatchedProcess
     }
 
     /// <summary>Starts Postfix, and waits until it listens.</summary>
-    public static async Task<PostfixServer> StartAsync(TempDirectory folder, string name, TestAuthority authority, params string[] settings)
+    public static async Task<PostfixServer> StartAsync(TempDirectory folder, string name, TestAuthority authority, PostfixOptions options)
     {
         var home = folder.File(name);
         Open(folder.Path,
-            [.. new[] { home, Path.Combine(home, "conf"), Path.Combine(home, "queue") }.Select(path => System.IO.Directory.CreateDirectory(path).FullName)]);
+            [.. new[] { home, Path.Combine(home, "conf"), Path.Combine(home, "queue"), Path.Combine(home, "queue", "etc") }
+                .Select(path => System.IO.Directory.CreateDirectory(path).FullName)]);
         using var certificate = authority.Server();
         await File.WriteAllTextAsync(
             Path.Combine(home, "conf", "tls.pem"), $"{certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}\n{certificate.ExportCertificatePem()}\n");
         (await ForeignProgram.RunAsync("install", ["-d", "-o", "postfix", Path.Combine(home, "data")])).Expect(0);
+        (await ForeignProgram.RunAsync("install", ["-d", "-o", "nobody", Path.Combine(home, "mail")])).Expect(0);
         var port = HeldPort.Take();
-        await File.WriteAllLinesAsync(Path.Combine(home, "conf", "main.cf"), EachOnce([.. settings, .. MainFile(home, name).Split('\n')]));
-        await File.WriteAllTextAsync(Path.Combine(home, "conf", "master.cf"), Services(port));
+        await WriteAsync($"{home}/conf/main.cf", PostfixConfiguration.MainFile(home, name, options));
+        await WriteAsync($"{home}/conf/master.cf", PostfixConfiguration.MasterFile(port, options));
+
+        // Debian's service copies the host's files into the chroot. With these, no lookup waits for the host's DNS server.
+        await WriteAsync($"{home}/queue/etc/hosts", "127.0.0.1 localhost\n");
+        await WriteAsync($"{home}/queue/etc/resolv.conf", "nameserver 127.0.0.1\n");
         var server = new PostfixServer(new ProcessStartInfo(Programs.Find("postfix")!, ["-c", Path.Combine(home, "conf"), "start-fg"]), home, port);
         try
         {
@@ -60,7 +66,7 @@ internal sealed class PostfixServer : WatchedProcess
         }
         catch
         {
-            await server.StopAsync();
+            await server.DisposeAsync();
             throw;
         }
     }
@@ -75,13 +81,18 @@ internal sealed class PostfixServer : WatchedProcess
         return Find()!;
     }
 
+    /// <summary>Returns the messages in one of <see cref="PostfixOptions.Mailboxes"/>, which must have had mail.</summary>
+    public IReadOnlyList<string> MailOf(string user) =>
+        [.. System.IO.Directory.GetFiles(Path.Combine(_folder, "mail", user, "new")).Select(File.ReadAllText)];
+
     /// <summary>Stops Postfix's master process, even if it is not our child, and then the command that started it.</summary>
-    public async Task StopAsync()
+    public override async ValueTask DisposeAsync()
     {
         var file = Path.Combine(_folder, "queue", "pid", "master.pid");
 
         // Read the file with cat, because it is locked, and .NET does not read locked files.
-        if (int.TryParse((await ForeignProgram.RunAsync("cat", [file])).Output.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var master))
+        if (int.TryParse((await ForeignProgram.RunAsync("cat", [file])).Output.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var master)
+            && await WorksInQueueAsync(master))
         {
             await ForeignProgram.RunAsync("kill", ["-TERM", master.ToString(CultureInfo.InvariantCulture)]);
             try
@@ -95,7 +106,7 @@ internal sealed class PostfixServer : WatchedProcess
             }
         }
 
-        await DisposeAsync();
+        await base.DisposeAsync();
     }
 
     private static void Open(string parent, IEnumerable<string> folders)
@@ -107,68 +118,21 @@ internal sealed class PostfixServer : WatchedProcess
         }
     }
 
-    // Removes duplicate settings. Each Postfix daemon logs a warning about a duplicate, and so does the log daemon itself. The log daemon's socket holds only
-    // 10 lines. If the socket is full, that daemon could wait forever to send its own warning.
-    private static IEnumerable<string> EachOnce(IEnumerable<string> settings) => settings.DistinctBy(setting => setting.Split('=')[0].Trim());
+    private static async Task WriteAsync(string file, string text)
+    {
+        await File.WriteAllTextAsync(file, text);
+
+        // Postfix waits until a configuration file is more than a second old, since somebody may still be writing it.
+        File.SetLastWriteTimeUtc(file, DateTime.UtcNow.AddMinutes(-1));
+    }
+
+    // The pid file outlives a master that has crashed, and another process may have that number by now.
+    private async Task<bool> WorksInQueueAsync(int process) =>
+        (await ForeignProgram.RunAsync("test", [$"/proc/{process}/cwd", "-ef", Path.Combine(_folder, "queue")])).ExitCode == 0;
 
     private Task ListenAsync() => Eventually.TrueAsync(
         () => Eventually.AcceptsAsync(new IPEndPoint(IPAddress.Loopback, Port)),
         () => $"Postfix does not listen: {Log}\n{Output}",
         () => Xunit.Assert.False(Log.Contains("fatal:", StringComparison.Ordinal), Log),
         within: Patience);
-
-    private static string MainFile(string home, string name) =>
-        $"""
-        compatibility_level = 3.6
-        queue_directory = {home}/queue
-        data_directory = {home}/data
-        command_directory = /usr/sbin
-        daemon_directory = {Daemons}
-        mail_owner = postfix
-        setgid_group = postdrop
-        myhostname = {name}.test
-        mydestination =
-        inet_interfaces = 127.0.0.1
-        inet_protocols = ipv4
-        mynetworks = 127.0.0.0/8
-        smtpd_authorized_xclient_hosts = 127.0.0.1
-        smtpd_sasl_auth_enable = yes
-        smtpd_relay_restrictions = permit_sasl_authenticated, reject
-        smtpd_tls_security_level = may
-        smtpd_tls_chain_files = {home}/conf/tls.pem
-        smtpd_tls_loglevel = 1
-        maillog_file = {home}/mail.log
-        maillog_file_prefixes = {Path.GetTempPath().TrimEnd('/')}
-        default_transport = discard:
-        relay_transport = discard:
-        alias_maps =
-        alias_database =
-        local_recipient_maps =
-        biff = no
-
-        """;
-
-    private static string Services(int port) =>
-        $"""
-        127.0.0.1:{port} inet n - n - - smtpd
-        pickup unix n - n 60 1 pickup
-        cleanup unix n - n - 0 cleanup
-        qmgr unix n - n 300 1 qmgr
-        tlsmgr unix - - n 1000? 1 tlsmgr
-        rewrite unix - - n - - trivial-rewrite
-        bounce unix - - n - 0 bounce
-        defer unix - - n - 0 bounce
-        trace unix - - n - 0 bounce
-        verify unix - - n - 1 verify
-        flush unix n - n 1000? 0 flush
-        proxymap unix - - n - - proxymap
-        smtp unix - - n - - smtp
-        lmtp unix - - n - - lmtp
-        error unix - - n - - error
-        retry unix - - n - - error
-        discard unix - - n - - discard
-        anvil unix - - n - 1 anvil
-        postlog unix-dgram n - n - 1 postlogd
-
-        """;
 }

@@ -59,8 +59,10 @@ internal sealed class RelayingNode : IAsyncDisposable
     public Task<ProgramResult> SendAsync(string message, string from, string to) => SwaksAsync(message, from, to, "mx");
 
     /// <summary>Submits a message as a user with swaks.</summary>
-    public Task<ProgramResult> SubmitAsync(string message, string user, string to, string? from = null) =>
-        SwaksAsync(message, from ?? user, to, "submission", "--auth", "PLAIN", "--auth-user", user, "--auth-password", "secret");
+    public Task<ProgramResult> SubmitAsync(string message, string user, string to, string? from = null, string client = "127.0.0.1") =>
+        SwaksAsync(
+            message, from ?? user, to, "submission", "--local-interface", client,
+            "--auth", "PLAIN", "--auth-user", user, "--auth-password", "secret");
 
     /// <summary>Returns all messages of INBOX as text, with one character for each octet.</summary>
     public async Task<IReadOnlyList<string>> InboxAsync(string user)

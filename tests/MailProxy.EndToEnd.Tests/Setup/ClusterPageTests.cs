@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using MailProxy.EndToEnd.Tests.Package;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Routing.Tests.Contract;
 using MailProxy.Testing;
 using Xunit;

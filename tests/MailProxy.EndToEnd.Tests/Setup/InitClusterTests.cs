@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.RegularExpressions;
 using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Installed;
-using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Setup.Cluster;
 using MailProxy.Testing;
 using Xunit;

@@ -21,7 +21,7 @@ public sealed class CyrusPageTests : IDisposable
     public async Task Cyrus_takes_mail_and_filters_from_a_proxy_that_shows_its_certificate_and_no_mail_from_others()
     {
         ForeignProgram.Require(PageCyrus.Program, "swaks", "sieve-connect");
-        Assert.SkipUnless(await PageDovecot.IsPossibleAsync(), "the page writes below /etc: that takes root, and mounts of one's own");
+        Assert.SkipUnless(await Namespaces.CanMountAsync(), "the page writes below /etc: that takes root, and mounts of one's own");
         var (lmtp, store, mx, sieve) = (HeldPort.Take(), HeldPort.Take(), HeldPort.Take(), HeldPort.Take());
         await WriteFilesAsync(lmtp, store, mx, sieve);
         await using var cyrus = await PageCyrus.StartAsync(_folder.Path, lmtp, store);

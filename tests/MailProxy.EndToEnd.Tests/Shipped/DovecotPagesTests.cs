@@ -1,3 +1,4 @@
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;

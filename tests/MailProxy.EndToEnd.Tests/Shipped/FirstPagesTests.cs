@@ -45,8 +45,11 @@ public sealed class FirstPagesTests : IDisposable
             systemd-run python3 /root/auth.py
             until (exec 3<>/dev/tcp/127.0.0.1/9000) 2>/dev/null; do sleep 0.1; done
             """;
+
+        // nginx has no TLS to its stores, so a Dovecot behind it takes passwords in clear.
         var told = await PageMachine.FollowAsync(
-            _folder.Path, before, [.. PageBlock.Read("from-nginx.md", "Set it up"), .. PageBlock.Read("from-nginx.md", "Log in")]);
+            _folder.Path, before, [.. PageBlock.Read("from-nginx.md", "Set it up"), .. PageBlock.Read("from-nginx.md", "Log in")],
+            dovecotSettings: "disable_plaintext_auth = no");
         Assert.Contains("verdict: Authenticated", told, StringComparison.Ordinal);
         Assert.Contains("server 192.0.2.7:143", told, StringComparison.Ordinal);
         Assert.DoesNotContain("Note:", told, StringComparison.Ordinal);

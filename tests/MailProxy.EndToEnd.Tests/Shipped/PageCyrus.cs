@@ -57,26 +57,19 @@ internal sealed partial class PageCyrus : WatchedProcess
     /// <param name="more">Additional shell commands to run before Cyrus starts.</param>
     public static async Task<PageCyrus> StartAsync(string folder, int lmtp, int sieve, string more = "")
     {
-        var files = PageBlock.Read("stores.md", "Cyrus").Select(block => $"cat > {block.File} <<'END-OF-FILE'\n{Map(block.Text, lmtp, sieve)}END-OF-FILE\n");
-        var script = Path.Combine(folder, "cyrus.sh");
-        await File.WriteAllTextAsync(script, $$"""
-            set -eu
-            cp -a /etc {{folder}}/etc && mount --bind {{folder}}/etc /etc
-            for own in /run /var/lib/cyrus /var/spool; do mount -t tmpfs tmpfs $own; done
+        var files = PageBlock.Read("stores.md", "Cyrus").Select(block => Map(block.Commands, lmtp, sieve));
+        var system = Namespaces.NewSystem(folder, $$"""
+            ln -s /run /var/run
+            mkdir -m 1777 -p /var/tmp
             mkdir -p /var/lib/cyrus/{db,user,quota,proc,log,msg} /var/spool/{cyrus/mail,sieve} /run/cyrus/{proc,lock,socket}
             mkdir /etc/ssl/cyrus
             for file in tls.crt tls.key proxies-ca.pem; do [ ! -e {{folder}}/$file ] || cp {{folder}}/$file /etc/ssl/cyrus; done
             chown -R cyrus:mail /var/lib/cyrus /var/spool/cyrus /var/spool/sieve /run/cyrus /etc/ssl/cyrus
             {{string.Concat(files)}}
             {{more}}
-            /usr/lib/cyrus/bin/master -D &
-            until (exec 3<>/dev/tcp/127.0.0.1/{{lmtp}}) 2>/dev/null; do kill -0 $!; sleep 0.1; done
-            echo "Cyrus listens."
-            wait
-
             """);
-        var process = new PageCyrus(new ProcessStartInfo("unshare", ["--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "bash", script]));
-        await process.SeeAsync("Cyrus listens.");
+        var process = new PageCyrus(new ProcessStartInfo(system[0], [.. system[1..], "/usr/lib/cyrus/bin/master", "-D"]));
+        await process.ListensAsync(lmtp);
         return process;
     }
 

@@ -1,4 +1,6 @@
-using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.Package;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
@@ -15,13 +17,17 @@ internal static class PageMachine
     /// <summary>Follows a page from top to bottom: runs its commands and writes its files. Each command must succeed. Returns the commands' output.</summary>
     /// <param name="folder">The folder for Dovecot's files.</param>
     /// <param name="before">Commands that set up the page's prerequisites.</param>
-    public static async Task<string> FollowAsync(string folder, string before, IEnumerable<PageBlock> blocks)
+    /// <param name="dovecotSettings">What the site has added to Debian's configuration of Dovecot.</param>
+    public static async Task<string> FollowAsync(
+        string folder, string before, IEnumerable<PageBlock> blocks, string dovecotSettings = "")
     {
         ForeignProgram.Require("dovecot", "curl", "openssl", "ip");
         await using var machine = await Machine.StartAsync("--private-network");
-        await using var dovecot = new Neighbour(Dovecot(folder, $"/proc/{machine.Init}/ns/net"));
-        await dovecot.SeeAsync("starting up for");
-        var steps = blocks.Select(block => block.Language == "sh" ? block.Text : $"cat > {block.File} <<'END-OF-FILE'\n{block.Text}END-OF-FILE\n");
+        var options = await WriteDovecotAsync(folder, dovecotSettings);
+        await using var dovecot = new DovecotServer(options) { Within = Namespaces.New("--net") };
+        await dovecot.StartAsync();
+        await ConnectAsync(machine, dovecot.Process.Id);
+        var steps = blocks.Select(block => block.Commands);
         return await machine.RunAsync($"""
             printf '192.0.2.7 dovecot.example.org\n192.0.2.11 mail.example.org\n' >> /etc/hosts
             ln -s /mnt/mailproxy.deb mailproxy_1.0.0_amd64.deb
@@ -30,40 +36,43 @@ internal static class PageMachine
             """);
     }
 
-    private static string Dovecot(string folder, string network) => $$"""
-        set -eu
-        cp -a /etc {{folder}}/etc && mount --bind {{folder}}/etc /etc
-        for own in /run /var; do mount -t tmpfs tmpfs $own; done
-        mkdir -p /var/lib/dovecot /var/vmail
-        useradd --system --user-group vmail && chown vmail /var/vmail
-        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=dovecot.example.org -addext subjectAltName=DNS:dovecot.example.org \
-          -addext basicConstraints=critical,CA:FALSE -keyout {{folder}}/dovecot.key -out {{folder}}/dovecot.crt 2> {{folder}}/openssl.log
-        echo "alice@example.org:$(doveadm pw -s SHA512-CRYPT -p secret)" > /etc/dovecot/users
-        cat > {{folder}}/dovecot.conf <<'END-OF-FILE'
-        protocols = imap pop3
-        listen = 192.0.2.7
-        log_path = /dev/stderr
-        disable_plaintext_auth = no
-        mail_location = maildir:~/Maildir
-        ssl_cert = <{{folder}}/dovecot.crt
-        ssl_key = <{{folder}}/dovecot.key
-        passdb {
-          driver = passwd-file
-          args = /etc/dovecot/users
-        }
-        userdb {
-          driver = static
-          args = uid=vmail gid=vmail home=/var/vmail/%u
-        }
-        END-OF-FILE
+    private static async Task<DovecotOptions> WriteDovecotAsync(string folder, string settings)
+    {
+        // Dovecot's unprivileged processes must be able to traverse the folder.
+        File.SetUnixFileMode(folder, (UnixFileMode)0b111_001_001);
+        var options = new DovecotOptions(folder, DovecotOptions.StandardPorts, DovecotTls.Offered)
+        {
+            Setup = DovecotSetup.Debian,
+            Address = "*",
+            UserFile = Path.Combine(folder, "users"),
+            More = settings,
+        };
+        await File.WriteAllTextAsync(options.UserFile, $"alice@example.org:{{PLAIN}}secret::::{options.Mail}/alice\n");
+        using var certificate = SelfSigned("dovecot.example.org");
+        await DovecotServer.WriteAsync(options, certificate);
+        return options;
+    }
 
-        ip link add eth0 type veth peer name eth1 && ip link set eth1 netns {{network}}
-        ip link set eth0 up && ip addr add 192.0.2.7/24 dev eth0
-        nsenter --net={{network}} sh -c 'ip link set eth1 up && ip addr add 192.0.2.11/24 dev eth1'
-        dovecot -F -c {{folder}}/dovecot.conf
+    private static X509Certificate2 SelfSigned(string name)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddDnsName(name);
+        request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
+        return request.CreateSelfSigned(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(30));
+    }
 
-        """;
-
-    private sealed class Neighbour(string script)
-        : WatchedProcess(new ProcessStartInfo("unshare", ["--mount", "--pid", "--net", "--fork", "--kill-child", "bash", "-c", script]));
+    private static async Task ConnectAsync(Machine machine, int dovecot)
+    {
+        var atProxy = $"""
+            ip link add eth1 type veth peer name eth0 netns {dovecot}
+            ip addr add 192.0.2.11/24 dev eth1
+            ip link set eth1 up
+            """;
+        const string AtDovecot = "ip addr add 192.0.2.7/24 dev eth0; ip link set eth0 up";
+        (await ForeignProgram.RunAsync([.. machine.Enter("--net"), "sh", "-ec", atProxy])).Expect(0);
+        (await ForeignProgram.RunAsync([.. Namespaces.Enter(dovecot, dovecot, "--net"), "sh", "-ec", AtDovecot])).Expect(0);
+    }
 }

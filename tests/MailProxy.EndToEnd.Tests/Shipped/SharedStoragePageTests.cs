@@ -1,5 +1,6 @@
 using System.Text;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Routing.Tests.Contract;
 using MailProxy.Testing;
 using Xunit;
 
@@ -43,24 +44,35 @@ public sealed class SharedStoragePageTests
     [Trait(Tier.Name, Tier.Servers)]
     public async Task Consul_finds_a_missing_mount_critical()
     {
-        ForeignProgram.Require("consul", "curl", "ip");
-        Assert.SkipUnless(await PageDovecot.IsPossibleAsync(), "the test mounts a file system: that takes root, and mounts of one's own");
+        Assert.SkipWhen(ConsulProcess.Binary is null, "needs a real Consul");
+        Assert.SkipUnless(await Namespaces.CanMountAsync(), "the test mounts a file system: that takes root, and mounts of one's own");
         using var folder = new TempDirectory();
-        await File.WriteAllTextAsync(folder.File("mail-storage.json"), Assert.Single(PageBlock.Read(Page, "Check the mount")).Text);
-        var script = $$"""
-            set -eu
-            ip link set lo up
-            consul agent -dev -bind 127.0.0.1 -hcl 'disable_update_check = true' -config-file {{folder.File("mail-storage.json")}} >&2 &
-            # Consul and its file may lie below /var, so it starts before that is hidden.
-            until curl -s --noproxy '*' http://127.0.0.1:8500/v1/status/leader; do sleep 0.2; done
-            mount -t tmpfs tmpfs /var && mkdir /var/vmail
-            until curl -s --noproxy '*' http://127.0.0.1:8500/v1/health/state/critical | grep 'is not a mountpoint'; do sleep 0.2; done
-            mount -t tmpfs tmpfs /var/vmail
-            until curl -s --noproxy '*' http://127.0.0.1:8500/v1/health/state/passing | grep 'is a mountpoint'; do sleep 0.2; done
-            """;
-        var result = await ForeignProgram.RunAsync(
-            "unshare", ["--mount", "--net", "--pid", "--fork", "--kill-child", "env", "LC_ALL=C", "bash", "-c", script], patience: TimeSpan.FromMinutes(2));
-        Assert.Contains("/var/vmail is a mountpoint", result.Expect(0).Output, StringComparison.Ordinal);
+        var token = Guid.NewGuid().ToString();
+        var check = Assert.Single(PageBlock.Read(Page, "Check the mount")).With("AGENT-TOKEN", token);
+        await File.WriteAllTextAsync(folder.File("mail-storage.json"), check.Text);
+        await using var consul = new ConsulProcess(token, join: null)
+        {
+            Within = [.. Namespaces.New("--mount"), "env", "LC_ALL=C"],
+
+            // By default, a check's new output reaches the catalog only after minutes, unless its state changes too.
+            Arguments = ["-config-file", folder.File("mail-storage.json"), "-hcl", "check_update_interval = \"0s\""],
+        };
+        using var http = new HttpClient { DefaultRequestHeaders = { { "X-Consul-Token", token } } };
+
+        // Consul and its file may lie below /var, so it starts before that is hidden.
+        await consul.StartAsync();
+        await ExpectAfterAsync("mount -t tmpfs tmpfs /var; mkdir /var/vmail", "critical", "/var/vmail is not a mountpoint");
+        await ExpectAfterAsync("mount -t tmpfs tmpfs /var/vmail", "passing", "/var/vmail is a mountpoint");
+
+        async Task ExpectAfterAsync(string commands, string state, string output)
+        {
+            (await ForeignProgram.RunAsync([.. Namespaces.Enter(consul.Id, consul.Id, "--mount"), "sh", "-ec", commands])).Expect(0);
+            var checks = new Uri($"http://{consul.Options.Address}/v1/health/state/{state}");
+            await Eventually.TrueAsync(
+                async () => (await http.GetStringAsync(checks)).Contains(output, StringComparison.Ordinal),
+                () => $"No check is {state} with '{output}'.",
+                everyMilliseconds: 200);
+        }
     }
 
     private static async Task<ProgramResult> RunDoveadmAsync(string command, string user)
@@ -81,6 +93,6 @@ public sealed class SharedStoragePageTests
 
         // A child process writes the programs. A file that this process has just written may still be open in another child, and then cannot be run.
         return await ForeignProgram.RunAsync(
-            "sh", ["-c", $"cd {folder.Path}; for text in *.text; do install $text ${{text%.text}}; done; PATH={folder.Path}:$PATH; {command}", "sh", user]);
+            "sh", ["-c", $"cd {folder.Path} || exit; for text in *.text; do install $text ${{text%.text}}; done; PATH={folder.Path}:$PATH; {command}", "sh", user]);
     }
 }

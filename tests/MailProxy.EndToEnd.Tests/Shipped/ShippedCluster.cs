@@ -4,6 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MailProxy.Dev.Agent;
+using MailProxy.EndToEnd.Tests.Dovecot;
+using MailProxy.EndToEnd.Tests.HaProxy;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -28,11 +30,11 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
     internal static readonly string[] Users = ["alice@example.org", "o'brien@example.org", "bob@example.org", "bob+shop@example.org", "carol@example.org"];
 
     /// <summary>The store, or null if this machine cannot run the documentation's commands.</summary>
-    internal PageDovecot? Dovecot { get; private set; }
+    internal DovecotServer? Dovecot { get; private set; }
 
     internal IReadOnlyList<MailProxyProcess> Proxies { get; private set; } = [];
 
-    internal ShippedHaProxy? Balancer { get; private set; }
+    internal HaProxyProcess? Balancer { get; private set; }
 
     public string Authority => _folder.File("stores-ca.pem");
 
@@ -44,15 +46,16 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
 
     public async ValueTask InitializeAsync()
     {
-        if (!Programs.Has("haproxy") || !await PageDovecot.IsPossibleAsync())
+        if (!Programs.Has("haproxy") || !Programs.Has("dovecot") || !await Namespaces.CanMountAsync())
         {
             return;
         }
 
         _base = PortBase.Find();
-        await WriteFilesAsync();
+        var authority = new TestAuthority();
+        await WriteFilesAsync(authority);
         _agent = await EmbeddedConsulAgent.StartAsync(new EmbeddedAgentOptions { Port = 0 }, NullLogger.Instance, TimeProvider.System, CancellationToken.None);
-        Dovecot = await PageDovecot.StartAsync(_folder.Path, DovecotPorts(), MapPage);
+        await StartDovecotAsync(authority);
         await RegisterAsync();
         Proxies =
         [
@@ -61,7 +64,7 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
             Start("proxy-dovecot.json", 1),
         ];
         await Task.WhenAll(Proxies.Select(proxy => proxy.SeeAsync(" serves ")));
-        Balancer = await ShippedHaProxy.StartAsync(_folder.File("haproxy.cfg"), MapBalancer(ShippedFile.Read("deploy", "haproxy", "haproxy.cfg")));
+        Balancer = await HaProxyProcess.StartWithFileAsync(_folder, MapBalancer(ShippedFile.Read("deploy", "haproxy", "haproxy.cfg")));
     }
 
     public async ValueTask DisposeAsync()
@@ -94,9 +97,8 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
         return MailProxyProcess.Start(["proxy", "--config", file, .. more]);
     }
 
-    private async Task WriteFilesAsync()
+    private async Task WriteFilesAsync(TestAuthority authority)
     {
-        var authority = new TestAuthority();
         await File.WriteAllTextAsync(Authority, authority.Issuer.Root.ExportCertificatePem());
         foreach (var (name, certificate) in new[] { ("tls", authority.Server()), ("proxy-client", authority.Client("proxy")) })
         {
@@ -109,50 +111,23 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
             JsonSerializer.Serialize(new { domains = new[] { "example.org" }, users = Users.Select(name => new { name, password = "{PLAIN}secret" }) }));
     }
 
-    private string DovecotPorts() => $$"""
-        listen = 127.0.0.1
-        log_path = /dev/stderr
+    private async Task StartDovecotAsync(TestAuthority authority)
+    {
+        // Dovecot's unprivileged processes must be able to traverse the folder.
+        File.SetUnixFileMode(_folder.Path, (UnixFileMode)0b111_001_001);
+        Dovecot = new DovecotServer(new DovecotOptions(_folder.File("dovecot"), Port(9100), DovecotTls.Required)
+        {
+            Setup = DovecotSetup.ManualWithCommands,
 
-        # As at sites with shared folders.
-        mail_plugins = acl
-        protocol imap {
-          mail_plugins = acl imap_acl
-        }
-        protocol lmtp {
-          mail_plugins = acl sieve
-        }
-        plugin {
-          acl = vfile
-        }
-
-        service imap-login {
-          inet_listener imap {
-            port = {{Port(9143)}}
-          }
-          inet_listener imaps {
-            port = 0
-          }
-        }
-        service pop3-login {
-          inet_listener pop3 {
-            port = {{Port(9110)}}
-          }
-          inet_listener pop3s {
-            port = 0
-          }
-        }
-        service managesieve-login {
-          inet_listener sieve {
-            port = {{Port(9141)}}
-          }
-        }
-
-        """;
+            // As at sites with shared folders.
+            Plugins = [DovecotPlugin.Acl],
+        });
+        await Dovecot.InstallAsync(authority);
+        File.Copy(Dovecot.Options.Path("master.password"), _folder.File("master.password"));
+    }
 
     private string MapPage(string text) => text
-        .Replace("192.0.2.11 192.0.2.12", "127.0.0.1", StringComparison.Ordinal)
         .Replace("store-1.example.org", "127.0.0.1", StringComparison.Ordinal)
-        .Replace("port = 24", $"port = {Port(9124)}", StringComparison.Ordinal)
         .Replace("login=master", $"login=master imap={Port(9143)} pop3={Port(9110)} lmtp={Port(9124)} sieve={Port(9141)}", StringComparison.Ordinal);
 
     private string MapProxy(string text, int index) => ListenerPort().Replace(text, port => $"\"Port\": {Port(NumberOf(port))},")

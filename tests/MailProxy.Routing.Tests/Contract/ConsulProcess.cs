@@ -37,6 +37,15 @@ internal sealed class ConsulProcess : IAsyncDisposable
 
     public int Serf { get; }
 
+    /// <summary>Further arguments of <c>consul agent</c>.</summary>
+    public string[] Arguments { get; init; } = [];
+
+    /// <summary>A prefix for the agent's command line, such as one of <see cref="Namespaces"/>.</summary>
+    public string[] Within { get; init; } = [];
+
+    /// <summary>The process id of the running agent.</summary>
+    public int Id => _process!.Id;
+
     /// <summary>Starts the agent, and waits until it answers and there is a leader.</summary>
     public async Task StartAsync()
     {
@@ -82,7 +91,8 @@ internal sealed class ConsulProcess : IAsyncDisposable
 
     private async Task RunAsync()
     {
-        _process = new WatchedProcess(new ProcessStartInfo(_binary, ["agent", "-config-file", _config]));
+        string[] command = [.. Within, _binary, "agent", "-config-file", _config, .. Arguments];
+        _process = new WatchedProcess(new ProcessStartInfo(command[0], command[1..]));
         using var consul = new ConsulClient(Options, TimeProvider.System);
         await _process.ReadyAsync(() => IsReadyAsync(consul));
     }

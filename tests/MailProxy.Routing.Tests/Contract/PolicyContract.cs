@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-using System.Text.RegularExpressions;
 using MailProxy.Moves;
 using MailProxy.Moves.Ledger;
 using MailProxy.Routing.Catalog;
@@ -15,7 +13,7 @@ using Xunit;
 namespace MailProxy.Routing.Tests.Contract;
 
 /// <summary>The ACL policies in docs/routing.md are sufficient for each role, on a Consul that denies everything else.</summary>
-public sealed partial class PolicyContract(ConsulTargets targets) : IClassFixture<ConsulTargets>
+public sealed class PolicyContract(ConsulTargets targets) : IClassFixture<ConsulTargets>
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
@@ -87,14 +85,8 @@ public sealed partial class PolicyContract(ConsulTargets targets) : IClassFixtur
     }
 
     // Reads the policies from docs/routing.md. The comment at the top of each policy identifies its role.
-    private static Dictionary<string, string> Documented([CallerFilePath] string here = "")
-    {
-        var page = File.ReadAllText(Path.Combine(Path.GetDirectoryName(here)!, "../../../docs/routing.md"));
-        var rules = Block().Matches(page).Select(m => m.Groups["rules"].Value).ToList();
-        return new[] { ("proxy", "# A proxy"), ("store", "# A reference store"), ("operator", "# An operator") }
-            .ToDictionary(role => role.Item1, role => rules.Single(some => some.StartsWith(role.Item2, StringComparison.Ordinal)));
-    }
-
-    [GeneratedRegex("""```hcl\n(?<rules>.*?)```""", RegexOptions.Singleline)]
-    private static partial Regex Block();
+    private static Dictionary<string, string> Documented() =>
+        new[] { ("proxy", "# A proxy"), ("store", "# A reference store"), ("operator", "# An operator") }
+            .ToDictionary(role => role.Item1, role => Testing.PageBlock.Read("routing.md")
+                .Single(block => block.Text.StartsWith(role.Item2, StringComparison.Ordinal)).Text);
 }

@@ -73,8 +73,7 @@ public sealed class MaildirTests() : EngineTests(EngineKind.Maildir)
             Stop);
         var known = mailbox.Snapshot.HighestModSeq;
         await store.CloseAsync();
-        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "../../../../../docs/store-engines.md"), Stop);
-        var recipe = page.Split("```").Single(block => block.Contains("--min-highest-modseq", StringComparison.Ordinal))["sh".Length..];
+        var recipe = PageBlock.Containing("store-engines.md", "--min-highest-modseq").Text;
         var answer = await AskDovecotAfterAsync(recipe, store.Data, Path.Combine(store.Data, "maildir", Alice), "STATUS \"-a b\" (HIGHESTMODSEQ)");
         Assert.True(ulong.Parse("0" + Regex.Match(answer, @"HIGHESTMODSEQ (\d+)").Groups[1].Value, null) >= known, answer);
     }

@@ -31,7 +31,8 @@ internal sealed class SmallDisk : IAsyncDisposable
         var mountPoint = Directory.CreateTempSubdirectory("mailproxy-disk-").FullName;
         var script = string.Create(CultureInfo.InvariantCulture, $"mount -t tmpfs -o size={megabytes}m tmpfs \"$0\" && echo mounted && exec cat");
         string[] namespaces = Environment.IsPrivilegedProcess ? ["--mount"] : ["--map-root-user", "--mount"];
-        var holder = Process.Start(new ProcessStartInfo("unshare", [.. namespaces, "sh", "-c", script, mountPoint])
+        string[] command = [.. Namespaces.New(namespaces), "sh", "-c", script, mountPoint];
+        var holder = Process.Start(new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

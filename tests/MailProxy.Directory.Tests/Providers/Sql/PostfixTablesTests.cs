@@ -48,14 +48,7 @@ public sealed partial class PostfixTablesTests
 
     private static string Query(string name)
     {
-        DirectoryInfo? root = new(AppContext.BaseDirectory);
-        while (root is not null && !System.IO.File.Exists(Path.Combine(root.FullName, "MailProxy.sln")))
-        {
-            root = root.Parent;
-        }
-
-        Assert.SkipWhen(root is null, "not run from a checkout");
-        var manual = System.IO.File.ReadAllText(Path.Combine(root.FullName, "docs/directory.md"));
+        var manual = ShippedFile.Read("docs", "directory.md");
         return Example().Match(manual[manual.IndexOf("For Postfix's usual tables:", StringComparison.Ordinal)..]).Groups[name].Value;
     }
 

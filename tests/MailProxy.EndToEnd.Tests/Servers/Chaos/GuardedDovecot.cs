@@ -17,7 +17,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
     private readonly List<ServerFreeze> _freezes = [];
     private readonly Lock _lock = new();
     private Task _guarding = Task.CompletedTask;
-    private GroupProcess? _process;
+    private WatchedProcess? _process;
     private double? _killed;
     private double _startNotBefore;
 
@@ -54,7 +54,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
     /// <summary>Starts the server, and keeps restarting it.</summary>
     public async Task StartAsync()
     {
-        await File.WriteAllTextAsync(options.Path("start"), ServerFence.Start(Programs.Find("dovecot")!, options.File));
+        await File.WriteAllTextAsync(options.Path("start"), ServerFence.Start(options.Folder));
         _guarding = GuardAsync();
         await WaitAsync();
     }
@@ -124,12 +124,13 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
             }
 
             var began = ChaosClock.Now;
-            await using var process = new GroupProcess(new ProcessStartInfo("setsid", ["sh", options.Path("start")]));
+            await using var server = new DovecotServer(options) { Within = ["setsid", "sh", options.Path("start")] };
             try
             {
-                await process.SeeAsync("starting up for");
+                await server.StartAsync();
             }
-            catch (InvalidOperationException) when (process.Output.Contains(ServerFence.Refusal, StringComparison.Ordinal) || FencesSince(began).Any())
+            catch (InvalidOperationException)
+                when (server.Process.Output.Contains(ServerFence.Refusal, StringComparison.Ordinal) || FencesSince(began).Any())
             {
                 // The server was fenced before it started, or the fence killed it while it was starting.
                 File.Delete(options.Path("pid"));
@@ -137,6 +138,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
                 continue;
             }
 
+            var process = server.Process;
             lock (_lock)
             {
                 (_process, _killed) = (process, null);
@@ -171,6 +173,4 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
             Signals.TrySend(-_process.Id, number);
         }
     }
-
-    private sealed class GroupProcess(ProcessStartInfo start) : WatchedProcess(start);
 }

@@ -127,18 +127,12 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
     {
         Mail = _folder.File("mail"),
 
-        // As docs/dovecot.md says for shared mailboxes.
+        // The checks read the log, and all clients have one address.
         More = $$"""
             log_timestamp = "{{DovecotSpans.Timestamp}}"
             login_log_format_elements = user=<%u> mpid=%e session=<%{session}>
-            mmap_disable = yes
             mail_max_userip_connections = 1000
-            service imap-login {
-              service_count = 0
-            }
-            service pop3-login {
-              service_count = 0
-            }
+            {{PageBlock.Read("dovecot.md", "On shared storage")[0].Text}}
             """,
     };
 

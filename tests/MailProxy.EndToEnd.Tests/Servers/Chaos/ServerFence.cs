@@ -42,12 +42,13 @@ internal static class ServerFence
         """;
 
     /// <summary>The script that starts a server unless it is fenced. It must run as a process group leader.</summary>
-    public static string Start(string program, string configuration) => $"""
-        cd "$(dirname "$0")" || exit 1
+    /// <remarks>Its arguments are the server's command line.</remarks>
+    public static string Start(string folder) => $"""
+        cd '{folder}' || exit 1
         exec 9>lock && flock 9 || exit 1
         if [ -e fenced ]; then echo '{Refusal}' >&2; exit 1; fi
         echo $$ >pid
-        exec '{program}' -F -c '{configuration}' 9>&-
+        exec "$@" 9>&-
 
         """;
 

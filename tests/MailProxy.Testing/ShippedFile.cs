@@ -1,7 +1,7 @@
-namespace MailProxy.EndToEnd.Tests.Shipped;
+namespace MailProxy.Testing;
 
 /// <summary>Files of this repository as users get them.</summary>
-internal static class ShippedFile
+public static class ShippedFile
 {
     private static readonly string Root = FindRoot();
 
