@@ -4,9 +4,13 @@ import signal
 import subprocess
 import time
 
-from cluster import Cluster, dovecot_lines, require, shipped
-from servers import PASSWORD, PORTS, consul, wait_for
-from traffic import login_answer
+from rigs import dovecot, haproxy
+from rigs.checks import require
+from rigs.site import PASSWORD, PORTS
+from rigs.waiting import wait_for
+
+from .proxies import Cluster, consul, shipped
+from .traffic import login_answer
 
 BALANCERS = {"balancer-1": "192.0.2.5", "balancer-2": "192.0.2.6"}
 SHARED_ADDRESS = "192.0.2.4"
@@ -19,10 +23,10 @@ def start(site: Cluster, name: str) -> None:
     way = site.way_to(name)
     subprocess.run([*way, "ip", "address", "flush", "to", SHARED_ADDRESS], check=True)
     site.plug(name, True)
-    site.start(f"{name}-haproxy", *way, "haproxy", "-db", "-f", "haproxy.cfg")
-    keepalived = f"mount -t tmpfs run /run; keepalived --dont-fork --log-console --vrrp -f {site.folder}/keepalived.conf; exit"
+    site.start(f"{name}-haproxy", *way, *haproxy.command("haproxy.cfg"))
+    keepalived = f"mount -t tmpfs run /run; keepalived --dont-fork --log-console --vrrp -f {site.folder}/keepalived.conf"
     site.write(f"{name}.log", "")
-    site.start(name, *way, "unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", keepalived)
+    site.start_apart(name, keepalived)
     wait_for(name, lambda: "VRRP_Script(haproxy) succeeded" in site.read(f"{name}.log"))
 
 
@@ -45,7 +49,7 @@ def run(site: Cluster, options: argparse.Namespace) -> None:
     site.addresses |= BALANCERS
     site.write("haproxy.cfg", shipped("haproxy/haproxy.cfg").replace("maxconn 50000", "maxconn 1000"))
     site.write("keepalived.conf", shipped("keepalived/keepalived.conf"))
-    site.start_dovecot("dovecot", dovecot_lines())
+    dovecot.start_by_manual(site, "dovecot", dovecot.manual_lines())
     site.register("dovecot", PORTS)
     consul("kv/mailproxy/domains/example.org", "dovecot")
     directory = {"Provider": "static", "Static": {"Password": "{PLAIN}" + PASSWORD, "Domains": ["example.org"]}}

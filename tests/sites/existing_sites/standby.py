@@ -7,9 +7,16 @@ import random
 import shlex
 import time
 
-from cluster import Cluster, dovecot_lines, require, shell, table_of
-from servers import PASSWORD, PORTS, blocks, consul, wait_for
-from traffic import Traffic, require_all_there, send
+from rigs import dovecot
+from rigs.checks import require
+from rigs.dovecot import LMTP_PORT
+from rigs.manual import blocks
+from rigs.processes import shell
+from rigs.site import PASSWORD, PORTS
+from rigs.waiting import wait_for
+
+from .proxies import Cluster, consul, table_of
+from .traffic import Traffic, require_all_there, send
 
 USERS = [f"user{number}@example.org" for number in range(3)]
 OTHER = {"mail-1": "mail-2", "mail-2": "mail-1"}
@@ -20,7 +27,7 @@ cd {folder}
 test ! -e stalled || exit 255
 while [ "${{1#root@}}" = "$1" ]; do shift; done
 server=${{1#root@}}
-exec $(cat "$server/way") sh -c "$2"
+eval "exec $(cat "$server/way")" 'sh -c "$2"'
 """
 
 
@@ -38,13 +45,13 @@ class Pair:
     def start(self, name: str) -> None:
         lines = blocks("standby.md", "With the replicator of Dovecot 2.3")[0].replace("mail-2.example.org", self.site.address_of(OTHER[name]))
         self.write_users(name)
-        self.site.start_dovecot(name, f"{lines}{dovecot_lines()}imap_id_send = name {name}\n")
+        dovecot.start_by_manual(self.site, name, f"{lines}{dovecot.manual_lines()}imap_id_send = name {name}\n")
         self.site.write(f"{name}/way", shlex.join(self.site.inside(name)))
 
     def fail(self, name: str, how: str) -> None:
         self.site.write("stalled", "")
         if how == "kill":
-            self.site.kill(name)
+            self.site.kill(name, LMTP_PORT)
         else:
             self.site.plug(name, False)
 

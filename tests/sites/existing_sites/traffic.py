@@ -11,8 +11,9 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterator
 
-from cluster import PROXIES, require
-from servers import PASSWORD
+from rigs.checks import require
+from rigs.site import PASSWORD, PROXIES
+
 
 TLS = ssl.create_default_context()
 TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE

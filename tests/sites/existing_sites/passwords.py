@@ -8,50 +8,30 @@ import smtplib
 import socket
 import time
 
-from cluster import PROXIES, Cluster, require, shell
-from servers import DOVEADM_PORTS, PORTS, consul, wait_for
-from traffic import TLS, login_answer, message, send, subjects_of
+from rigs import certificates, cyrus, dovecot, postfix
+from rigs.checks import require
+from rigs.dovecot import DOVEADM_PORTS, LMTP_PORT, Account
+from rigs.manual import blocks
+from rigs.mta import Policy
+from rigs.site import PORTS, PROXIES
+from rigs.waiting import wait_for
+
+from .proxies import Cluster, consul
+from .traffic import TLS, login_answer, message, send, subjects_of
 
 USERS = {"alice@a.example": "one", "bob@b.example": "two", "carol@c.example": "three"}
 STORES = {"a.example": "dovecot-a", "b.example": "dovecot-b", "c.example": "cyrus"}
-DOVECOT = """
-protocols = imap pop3 lmtp
+DOVECOT = blocks("dovecot.md", "For moves")[0] + """
 auth_verbose = yes
 passdb {
   driver = passwd-file
   master = yes
   args = /etc/dovecot/own-masters
 }
-passdb {
-  driver = passwd-file
-  args = /etc/dovecot/users
-}
-userdb {
-  driver = passwd-file
-  args = /etc/dovecot/users
-  default_fields = uid=vmail gid=vmail home=/var/vmail/%u
-}
-mail_location = maildir:~/Maildir
 login_trusted_networks = 192.0.2.11
 ssl_cert = </etc/dovecot/own.crt
 ssl_key = </etc/dovecot/own.key
-doveadm_password = </etc/dovecot/doveadm.password
 ssl_client_ca_file = /etc/dovecot/peers.pem
-service lmtp {
-  inet_listener lmtp {
-    port = 24
-  }
-}
-service doveadm {
-  inet_listener dsync {
-    port = 2425
-    ssl = yes
-  }
-  inet_listener http {
-    port = 2480
-    ssl = yes
-  }
-}
 """
 
 
@@ -59,23 +39,23 @@ def start_servers(site: Cluster) -> list[dict]:
     """Returns the entries of Stores:Access. Each Dovecot has a certificate and a master account that only it knows."""
     access, dovecots = [], ["dovecot-a", "dovecot-b"]
     for name in dovecots:
-        site.issue(name, name, "-addext", f"subjectAltName=DNS:imap.{name}.example,IP:{site.address_of(name)}")
+        certificates.issue(site.folder / name, name, f"DNS:imap.{name}.example", f"IP:{site.address_of(name)}")
     for name, (user, password) in zip(dovecots, USERS.items()):
-        site.write(f"{name}/etc/users", f"{user}:{{PLAIN}}{password}::::::\nmover@a.example:{{PLAIN}}four::::::\n")
         site.write(f"{name}/etc/own-masters", f"admin-{name}:{{PLAIN}}key-of-{name}\n")
         site.write(f"{name}/etc/peers.pem", "".join(site.read(f"{peer}.crt") for peer in dovecots))
         site.write(f"{name}.password", f"key-of-{name}", 0o600)
         for kind in "crt", "key":
             site.write(f"{name}/etc/own.{kind}", site.read(f"{name}.{kind}"))
-        site.start_dovecot(name, DOVECOT)
+        accounts = [Account(user, password), Account("mover@a.example", "four")]
+        dovecot.start_stock(site, name, accounts, mail_format="maildir", lines=DOVECOT)
         site.register(name, {"imap": "143", "pop3": "110", "lmtp": "24", **DOVEADM_PORTS})
         access.append({
             "Store": name, "Authorities": f"{name}.crt", "CertificateName": f"imap.{name}.example",
             "MasterUser": f"admin-{name}", "MasterPasswordFile": f"{name}.password"})
-    site.cyrus("cyrus")
+    # Debian allows one POP3 login per minute, and the proxy's check of the password uses it up.
+    cyrus.start(site, "cyrus", {"carol@c.example": "three"}, cyrus.manual_lines() + "popminpoll: 0")
     site.register("cyrus", PORTS)
-    shell("echo three | saslpasswd2 -f /run/own/sasldb -p -c -u c.example carol", *site.inside("cyrus"))
-    site.postfix("relay", "virtual_mailbox_domains = example.net\nvirtual_mailbox_maps = static:all/\n")
+    postfix.start(site, "relay", Policy(mailboxes=["far@example.net"]))
     for domain, store in STORES.items():
         consul(f"kv/mailproxy/domains/{domain}", store)
     return access
@@ -109,7 +89,7 @@ def read_send_and_receive(site: Cluster) -> None:
             pop.user(user)
             pop.pass_(password)
             require(pop.stat()[0] == 2, f"{user} lacks mail by POP3")
-    wait_for("the relayed mail", lambda: len(list(site.folder.glob("relay/mail/all/new/*"))) == len(USERS))
+    wait_for("the relayed mail", lambda: len(list(site.folder.glob("relay/mail/far@example.net/new/*"))) == len(USERS))
     send(["alice+Shop@a.example"], "detail")
     stored = "".join(file.read_text() for file in site.folder.glob("dovecot-a/vmail/alice@a.example/Maildir/new/*"))
     require("Delivered-To: alice+Shop@a.example" in stored, "the store did not get the whole address")
@@ -162,7 +142,7 @@ def run(site: Cluster, options: argparse.Namespace) -> None:
     site.start_proxy(0, settings)
     read_send_and_receive(site)
     move_and_lock(site)
-    site.kill("dovecot-b")
+    site.kill("dovecot-b", LMTP_PORT)
     for password in "two", "another":
         answer = login_answer("bob@b.example", password)
         require("UNAVAILABLE" in answer, f"a dead store's user heard {answer}")

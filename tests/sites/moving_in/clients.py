@@ -7,7 +7,8 @@ import ssl
 from dataclasses import dataclass
 from datetime import datetime
 
-from servers import MASTER_PASSWORD, MASTER_USER, PASSWORD, PATIENCE_SECONDS
+from rigs.site import MASTER_PASSWORD, MASTER_USER, PASSWORD
+from rigs.waiting import TIMEOUT_SECONDS
 
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 TLS.check_hostname = False
@@ -55,7 +56,7 @@ class Imap(imaplib.IMAP4_SSL):
     """A session through the proxy, or at a store's address as the proxies log in there."""
 
     def __init__(self, user, address="127.0.0.1", is_courier=False):
-        super().__init__(address, ssl_context=TLS, timeout=PATIENCE_SECONDS)
+        super().__init__(address, ssl_context=TLS, timeout=TIMEOUT_SECONDS)
         self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         try:
             if address == "127.0.0.1" or is_courier:
@@ -129,7 +130,7 @@ def put_script(user, address, name, text):
             if not line or line.startswith((b"NO", b"BYE")):
                 raise ValueError(f"{command[:30]}: {line} {text}")
 
-    with socket.create_connection((address, 4190), PATIENCE_SECONDS) as plain:
+    with socket.create_connection((address, 4190), TIMEOUT_SECONDS) as plain:
         with plain.makefile("rwb") as stream:
             run(stream, b"")
             run(stream, b"STARTTLS\r\n")

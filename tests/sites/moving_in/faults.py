@@ -2,8 +2,13 @@
 import os
 import poplib
 
-from clients import TLS, Imap
-from servers import DOVEADM_PORTS, MASTER_PASSWORD, PASSWORD, PORTS, VMAIL, blocks, consul, wait_for
+from rigs.dovecot import DOVEADM_PORTS
+from rigs.manual import blocks
+from rigs.site import MASTER_PASSWORD, PASSWORD, PORTS, VMAIL
+from rigs.waiting import wait_for
+
+from .clients import TLS, Imap
+from .servers import consul
 
 USERS = [f"{name}@faults.example" for name in ("path", "plugin", "quota", "damaged", "filter", "prefix", "stray", "back", "large", "courier", "latin")]
 SCRIPT = 'require "fileinto";\nfileinto "INBOX.Lists.dotnet";\n'

@@ -3,7 +3,7 @@ import random
 import re
 from dataclasses import dataclass, field
 
-from clients import Imap, put_script, quoted
+from .clients import Imap, put_script, quoted
 
 # A server may refuse some of these. Its mailboxes then lack them.
 LEVELS = [

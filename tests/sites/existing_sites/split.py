@@ -7,19 +7,28 @@ import re
 import time
 from collections import Counter
 
-from cluster import PROXIES, Cluster, dovecot_lines, require
-from servers import PASSWORD, PORTS, wait_for
-from traffic import login_answer, send
+from rigs import dovecot, postfix
+from rigs.checks import require
+from rigs.mta import Policy
+from rigs.site import PASSWORD, PORTS, PROXIES
+from rigs.waiting import wait_for
+
+from .proxies import Cluster
+from .traffic import login_answer, send
 
 AT_DOVECOT = [f"near{number}@example.org" for number in range(5)]
 AT_POSTFIX = [f"far{number}@example.org" for number in range(5)]
 LOOP = "loop@example.org"
 ELSEWHERE = "Your mailbox is at cloud.example.org"
-POSTFIX = f"""
-virtual_mailbox_domains = example.org
-virtual_mailbox_maps = inline:{{ {", ".join(f"{user}={user}/" for user in [*AT_POSTFIX, LOOP])} }}
-transport_maps = inline:{{ {LOOP}=smtp:[{PROXIES[0]}], example.net=discard: }}
-"""
+TRANSPORTS = f"transport_maps = inline:{{ {LOOP}=smtp:[{PROXIES[0]}], example.net=discard: }}"
+
+
+def start_dovecot(site: Cluster) -> None:
+    dovecot.start_by_manual(site, "dovecot", dovecot.manual_lines())
+
+
+def start_postfix(site: Cluster) -> None:
+    postfix.start(site, "postfix", Policy(mailboxes=[*AT_POSTFIX, LOOP]), TRANSPORTS)
 
 
 def deliver(number: int) -> list[tuple[str, str]]:
@@ -42,14 +51,14 @@ def stored(site: Cluster) -> Counter[tuple[str, str]]:
 
 
 def deliver_through_kills(site: Cluster, count: int, kills: int) -> None:
-    servers = [("dovecot", 24, lambda: site.start_dovecot("dovecot", dovecot_lines())), ("postfix", 25, lambda: site.postfix("postfix", POSTFIX))]
+    servers = [("dovecot", 24, start_dovecot), ("postfix", 25, start_postfix)]
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         sending = [pool.submit(deliver, number) for number in range(count)]
         for kill in range(kills):
             sending[(kill + 1) * count // (kills + 1)].result()
             name, port, start = servers[kill % 2]
             site.kill(name, port)
-            start()
+            start(site)
         wanted = {pair for one in sending for pair in one.result()}
     wait_for("Postfix's empty queue", lambda: not [file for queue in ("incoming", "active") for file in site.folder.glob(f"postfix/spool/{queue}/*")
                                                     if file.stat().st_mode & 0o100])
@@ -64,9 +73,9 @@ def run(site: Cluster, options: argparse.Namespace) -> None:
     homes = dict.fromkeys(AT_DOVECOT, "dovecot") | dict.fromkeys([*AT_POSTFIX, LOOP], "postfix")
     users = [{"name": user, "password": "{PLAIN}" + PASSWORD, "home": home} for user, home in homes.items()]
     site.write("users.json", json.dumps({"domains": ["example.org"], "users": users}))
-    site.start_dovecot("dovecot", dovecot_lines())
+    start_dovecot(site)
     site.register("dovecot", PORTS)
-    site.postfix("postfix", POSTFIX)
+    start_postfix(site)
     site.register("postfix", {"smtp": "25", "elsewhere": ELSEWHERE})
     site.start_proxy(0, {"Directory": {"Provider": "file", "File": {"Path": "users.json"}}})
 

@@ -2,14 +2,19 @@
 import argparse
 import contextlib
 import random
-import re
 import time
 
-from cluster import Cluster, dovecot_lines, require, table_of
-from servers import PASSWORD, PORTS, blocks, consul, wait_for
-from traffic import Traffic, require_all_there, session
+from rigs import dovecot
+from rigs.checks import require
+from rigs.dovecot import LMTP_PORT
+from rigs.manual import blocks
+from rigs.places import PLACES, places_in
+from rigs.site import PASSWORD, PORTS
+from rigs.waiting import wait_for
 
-PLACES = 4096
+from .proxies import Cluster, consul, table_of
+from .traffic import Traffic, require_all_there, session
+
 SERVERS = ["mail-1", "mail-2", "mail-3"]
 DOMAINS = [f"d{number}.example" for number in range(6)]
 SHARING = """
@@ -34,8 +39,8 @@ namespace {
 
 
 def start(site: Cluster, name: str) -> None:
-    lines = SHARING + dovecot_lines() + blocks("dovecot.md", "On shared storage")[0]
-    site.start_dovecot(name, f"{lines}imap_id_send = name {name}\n", mail="storage")
+    lines = SHARING + dovecot.manual_lines() + blocks("dovecot.md", "On shared storage")[0]
+    dovecot.start_by_manual(site, name, f"{lines}imap_id_send = name {name}\n", mail="storage")
 
 
 def register(site: Cluster, spread: str) -> None:
@@ -49,8 +54,7 @@ def has_places(name: str) -> bool:
 
 def has_its_share(name: str) -> bool:
     """Places move in batches, and each batch ends the sessions of its users."""
-    ranges = re.findall(r"(\d+)(?:-(\d+))?", table_of("shared").get(name, {}).get("places", ""))
-    return sum(int(last or first) - int(first) + 1 for first, last in ranges) >= PLACES // len(SERVERS)
+    return len(places_in(table_of("shared").get(name, {}).get("places"))) >= PLACES // len(SERVERS)
 
 
 def domain_of(user: str) -> str:
@@ -63,7 +67,7 @@ def folder_of(user: str) -> str:
 
 def disturb(site: Cluster, traffic: Traffic, name: str, how: str) -> None:
     if how == "kill":
-        site.kill(name)
+        site.kill(name, LMTP_PORT)
     else:
         site.must_run("servers", "drain", "shared", name)
     wait_for(f"the places to leave {name}", lambda: not has_places(name))
