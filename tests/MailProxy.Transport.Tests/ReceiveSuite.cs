@@ -93,13 +93,11 @@ public abstract class ReceiveSuite(Func<TimeProvider, IMailTransport> create) : 
     public async Task A_write_that_waits_for_room_ends_with_the_connection()
     {
         var (client, _) = await PairAsync();
-        Task writing;
-        do
-        {
-            writing = client.Connection.Transport.Output.WriteAsync(new byte[500_000]).AsTask();
-            await Task.WhenAny(writing, Pace.PauseAsync(300));
-        }
-        while (writing.IsCompleted);
+
+        // Far more than the buffers of a connection hold. The write cannot end, however long it is given to fill them.
+        var writing = client.Connection.Transport.Output.WriteAsync(new byte[32 << 20]).AsTask();
+        await Pace.PauseAsync(300);
+        Assert.False(writing.IsCompleted);
 
         // The peer never reads, so advance the clock until the timeout for sending the remaining data expires.
         var disposing = client.Connection.DisposeAsync().AsTask();

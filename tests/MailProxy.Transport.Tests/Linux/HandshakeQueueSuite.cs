@@ -56,8 +56,11 @@ public abstract class HandshakeQueueSuite(bool mayRing) : TransportSuite(time =>
         var (clients, accepted, handshakes) = (new List<HoldingStream>(), new List<LinuxConnection>(), new List<Task<TlsOutcome>>());
         using var bystander = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await bystander.ConnectAsync(listener.EndPoint);
-        await using var session = (await listener.AcceptAsync())!;
-        var heard = session.Transport.Input.ReadAsync().AsTask();
+        await using var session = (LinuxConnection)(await listener.AcceptAsync())!;
+
+        // A read that begins on another thread ends on the thread pool, any number of rounds after its data came.
+        Task heard = null!;
+        await session.Reactor.RunAsync(() => heard = session.Transport.Input.ReadAsync().AsTask());
         try
         {
             while (clients.Count < Clients)
