@@ -78,6 +78,9 @@ public abstract class SlowSenderSuite(RigTransport on)
     public async Task Only_a_few_senders_are_waited_for()
     {
         await using var rig = new ProxyRig(on);
+
+        // The small steps below cannot add up to this, however late the store sees the other transactions end.
+        rig.Relay.SenderPatience = TimeSpan.FromSeconds(40);
         var store = await WatchedStore.StartAsync(rig, "store-1");
         for (var i = 0; i < 20; i++)
         {
@@ -85,6 +88,7 @@ public abstract class SlowSenderSuite(RigTransport on)
         }
 
         await Eventually.TrueAsync(() => store.Open == 8, between: () => rig.Time.Advance(TimeSpan.FromMilliseconds(5)), everyMilliseconds: 20);
+        rig.Time.Advance(rig.Relay.SenderPatience);
         await rig.PauseAsync(store);
     }
 

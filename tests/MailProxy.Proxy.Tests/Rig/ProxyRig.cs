@@ -18,7 +18,6 @@ using MailProxy.Transport.Memory;
 using MailProxy.Transport.Serving;
 using MailProxy.Transport.Tls;
 using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Time.Testing;
 
 namespace MailProxy.Proxy.Tests.Rig;
 
@@ -36,7 +35,7 @@ internal sealed class ProxyRig : IAsyncDisposable
     /// <summary>Counts users' sessions across all nodes. If null, there is no shared count.</summary>
     public ISharedSessions? SharedSessions { get; set; }
 
-    public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
+    public RigClock Time { get; } = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
 
     public IMailTransport Transport { get; }
 

@@ -249,9 +249,8 @@ public sealed class FaultyServiceTests : IAsyncDisposable
         if (answer == Close && service != StoreService.Lmtp)
         {
             // The proxy tries the login again for 5 s, because the server may have died.
-            var again = _server.AcceptOneAsync();
-            await _rig.AdvanceUntilAsync(again, TimeSpan.FromSeconds(30));
-            server = await again;
+            await _rig.Time.PassDelayAsync(TimeSpan.FromSeconds(1));
+            server = await _server.AcceptOneAsync();
             await server.SendLineAsync(greeting);
             await server.ExpectAsync(asked);
             _rig.Time.Advance(TimeSpan.FromSeconds(5));

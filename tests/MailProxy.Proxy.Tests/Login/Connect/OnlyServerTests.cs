@@ -17,7 +17,7 @@ public sealed class OnlyServerTests
         await dying.SendAsync("* OK ready\r\n");
         await dying.DisposeAsync();
         var accepted = store.AcceptImapLoginAsync();
-        await rig.AdvanceUntilAsync(accepted, TimeSpan.FromSeconds(10));
+        await rig.Time.PassDelayAsync(TimeSpan.FromSeconds(1));
         await client.ExpectAsync("a OK *");
 
         // Close the server's side first, so that the proxy does not wait for it.

@@ -371,7 +371,17 @@ public abstract class StoreHealthSuite(RigTransport on)
     private static async Task<DialogueClient> ProbeAsync(ProxyRig rig, ScriptedStore store)
     {
         var probe = store.AcceptOneAsync();
-        await rig.AdvanceUntilAsync(probe, TimeSpan.FromMinutes(5));
+
+        // The clock stands still during a probe, which would otherwise time out before the test has answered it.
+        await Eventually.TrueAsync(
+            () => probe.IsCompleted,
+            between: () =>
+            {
+                if (!rig.Time.Timers.Has(rig.Stores.Health.ProbeTimeout))
+                {
+                    rig.Time.Advance(TimeSpan.FromSeconds(0.5));
+                }
+            });
         return await probe;
     }
 
