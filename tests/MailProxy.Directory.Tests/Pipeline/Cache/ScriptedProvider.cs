@@ -3,7 +3,8 @@ namespace MailProxy.Directory.Tests.Pipeline.Cache;
 /// <summary>Returns the test's answers and counts the calls.</summary>
 internal sealed class ScriptedProvider : IDirectoryProvider
 {
-    private TaskCompletionSource _gate = Open();
+    private readonly Lock _gate = new();
+    private List<TaskCompletionSource>? _held;
     private CancellationToken _token;
     private int _asked;
 
@@ -32,9 +33,28 @@ internal sealed class ScriptedProvider : IDirectoryProvider
     public Secret? Secret { get; private set; }
 
     /// <summary>Makes all further answers wait until the test calls LetGo.</summary>
-    public void Hold() => _gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    public void Hold()
+    {
+        lock (_gate)
+        {
+            _held ??= [];
+        }
+    }
 
-    public void LetGo() => _gate.TrySetResult();
+    /// <summary>
+    /// Gives the held answers, on several threads. Each caller has run up to its next wait when this returns, so a fake
+    /// clock cannot overtake an answer.
+    /// </summary>
+    public void LetGo()
+    {
+        List<TaskCompletionSource> held;
+        lock (_gate)
+        {
+            (held, _held) = (_held ?? [], null);
+        }
+
+        Parallel.ForEach(held, answer => answer.SetResult());
+    }
 
     public ValueTask StartAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
@@ -43,7 +63,7 @@ internal sealed class ScriptedProvider : IDirectoryProvider
         Interlocked.Increment(ref _asked);
         Secret = request.Secret;
         _token = cancellationToken;
-        await _gate.Task.WaitAsync(cancellationToken);
+        await WaitWhileHeldAsync().WaitAsync(cancellationToken);
         return Fault is null
             ? new AuthenticationResult(Answer, UserOf($"{request.AuthenticationId}@example.org"), "scripted") { HasAnswered = HasAnswered } : throw Fault;
     }
@@ -58,10 +78,17 @@ internal sealed class ScriptedProvider : IDirectoryProvider
 
     private static DirectoryUser UserOf(string name) => new(name, null, new Dictionary<string, string>());
 
-    private static TaskCompletionSource Open()
+    private Task WaitWhileHeldAsync()
     {
-        var open = new TaskCompletionSource();
-        open.SetResult();
-        return open;
+        lock (_gate)
+        {
+            if (_held is null)
+            {
+                return Task.CompletedTask;
+            }
+
+            _held.Add(new());
+            return _held[^1].Task;
+        }
     }
 }

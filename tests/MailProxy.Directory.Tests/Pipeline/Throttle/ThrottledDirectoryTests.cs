@@ -74,7 +74,7 @@ public sealed class ThrottledDirectoryTests : IAsyncDisposable
         Assert.Contains(everywhere, one => one.IsCompleted && one.Result.Outcome == AuthenticationOutcome.Throttled);
         _provider.LetGo();
 
-        // The answers go on in other threads, which may start a refusal's delay at any moment. So the clock runs until all have ended.
+        // Some attempts still wait for their turn, so the clock runs until all have ended.
         var all = Task.WhenAll(here.Concat(everywhere));
         await Eventually.TrueAsync(() => all.IsCompleted, between: () => _time.Advance(TimeSpan.FromSeconds(1)));
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using MailProxy.Directory.Providers.AuthHttp;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.AuthHttp;
@@ -16,7 +17,9 @@ internal sealed class HttpAuthRig : IAsyncDisposable
     public HttpAuthRig(HttpAuthOptions options, TimeProvider? time = null)
     {
         Assert.Empty(options.Validate("HttpAuth"));
-        Directory = new HttpUserDirectory(options, Log, time ?? TimeProvider.System);
+
+        // By default the clock stands still, so that no request times out on a busy machine.
+        Directory = new HttpUserDirectory(options, Log, time ?? new FakeTimeProvider());
     }
 
     public HttpUserDirectory Directory { get; }
@@ -27,8 +30,9 @@ internal sealed class HttpAuthRig : IAsyncDisposable
         string user = "alice@example.org", string password = "secret", CancellationToken cancellationToken = default)
     {
         using var secret = new Secret(Encoding.UTF8.GetBytes(password));
-        return await Directory.AuthenticateAsync(
+        var login = Directory.AuthenticateAsync(
             new AuthenticationRequest(user, "", secret, "PLAIN", "imap", new IPEndPoint(IPAddress.Parse("192.0.2.7"), 40_000), false), cancellationToken);
+        return await login.AsTask().WaitAsync(TimeSpan.FromMinutes(2), CancellationToken.None);
     }
 
     public ValueTask DisposeAsync() => Directory.DisposeAsync();

@@ -1,6 +1,7 @@
 using MailProxy.Directory.Providers.AuthHttp;
 using MailProxy.Testing;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using static MailProxy.Testing.AuthHttpService;
 
@@ -132,14 +133,16 @@ public sealed class HttpFaultTests
             await Pace.PauseAsync(request["Auth-User"] == "slow" ? 120_000 : 1, stop);
             return Answer(Yes);
         });
-        await using var rig = new HttpAuthRig(new HttpAuthOptions { Urls = [service.Url], Timeout = TimeSpan.FromSeconds(3) });
+        var (time, timeout) = (new FakeTimeProvider(), TimeSpan.FromSeconds(30));
+        await using var rig = new HttpAuthRig(new HttpAuthOptions { Urls = [service.Url], Timeout = timeout }, time);
         var slow = rig.LogInAsync("slow");
         Assert.Equal(AuthenticationOutcome.Authenticated, (await rig.LogInAsync("quick")).Outcome);
         Assert.False(slow.IsCompleted);
+        time.Advance(timeout);
         var result = await slow;
 
         Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, result.Outcome);
-        Assert.EndsWith(": no answer within 3 s", result.Detail, StringComparison.Ordinal);
+        Assert.EndsWith(": no answer within 30 s", result.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

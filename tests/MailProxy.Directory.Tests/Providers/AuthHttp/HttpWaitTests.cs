@@ -1,8 +1,8 @@
 using System.Text;
 using MailProxy.Directory.Pipeline.Cache;
 using MailProxy.Directory.Providers.AuthHttp;
+using MailProxy.Directory.Tests.Providers.Ldap;
 using MailProxy.Testing;
-using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using static MailProxy.Testing.AuthHttpService;
 
@@ -11,7 +11,7 @@ namespace MailProxy.Directory.Tests.Providers.AuthHttp;
 /// <summary>Tests the delays that the service asks for, with a fake clock, and the caching of answers that contain secrets or delays.</summary>
 public sealed class HttpWaitTests
 {
-    private readonly FakeTimeProvider _time = new();
+    private readonly TimerList _time = new();
 
     [Fact]
     public async Task After_WAIT_the_service_is_asked_again()
@@ -20,14 +20,16 @@ public sealed class HttpWaitTests
         await using var service = new AuthHttpService(_ => ++asked < 3 ? Answer("Auth-Status: WAIT", "Auth-Wait: 7") : Answer("Auth-Status: OK"));
         await using var rig = new HttpAuthRig(new HttpAuthOptions { Urls = [service.Url], Timeout = TimeSpan.FromMinutes(1) }, _time);
         var login = rig.LogInAsync();
+        var wait = TimeSpan.FromSeconds(7);
         for (var round = 1; round < 3; round++)
         {
-            await AdvanceUntilAsync(() => service.Requests.Count > round || login.IsCompleted);
+            await Eventually.TrueAsync(() => _time.Timers.Count(length => length == wait) == round);
+            Assert.Equal(round, service.Requests.Count);
+            _time.Advance(wait);
         }
 
         Assert.Equal(AuthenticationOutcome.Authenticated, (await login).Outcome);
         Assert.Equal(3, asked);
-        Assert.InRange(_time.GetUtcNow() - _time.Start, TimeSpan.FromSeconds(14), TimeSpan.FromSeconds(60));
     }
 
     [Fact]
@@ -108,18 +110,5 @@ public sealed class HttpWaitTests
         Assert.Equal(DecidingFacts.All & ~DecidingFacts.LocalAddress, new HttpAuthOptions().Facts);
         Assert.Equal(DecidingFacts.None, new HttpAuthOptions { DecidesBy = ["none"] }.Facts);
         Assert.Equal(DecidingFacts.ClientAddress | DecidingFacts.Attempt, new HttpAuthOptions { DecidesBy = ["clientAddress", "attempt"] }.Facts);
-    }
-
-    // Timers start on other threads, so advance the clock in steps of one second until the event has happened.
-    private async Task AdvanceUntilAsync(Func<bool> happened)
-    {
-        for (var beat = 0; beat < 5_000 && !happened(); beat++)
-        {
-            await Pace.PauseAsync(1);
-            if (beat % 50 == 49)
-            {
-                _time.Advance(TimeSpan.FromSeconds(1));
-            }
-        }
     }
 }

@@ -43,11 +43,11 @@ internal static class SqlRig
         return SqlUserDirectory.PostgreSql(options, (loggers ?? NullLoggerFactory.Instance).CreateLogger<SqlUserDirectory>(), TimeProvider.System);
     }
 
-    public static SqlUserDirectory Sqlite(string path, Action<SqlDirectoryOptions>? change = null)
+    public static SqlUserDirectory Sqlite(string path, Action<SqlDirectoryOptions>? change = null, TimeProvider? time = null)
     {
         var options = new SqlDirectoryOptions { Path = path };
         change?.Invoke(options);
-        return SqlUserDirectory.Sqlite(options, NullLogger<SqlUserDirectory>.Instance, TimeProvider.System);
+        return SqlUserDirectory.Sqlite(options, NullLogger<SqlUserDirectory>.Instance, time ?? TimeProvider.System);
     }
 
     public static async Task<AuthenticationResult> LogInAsync(

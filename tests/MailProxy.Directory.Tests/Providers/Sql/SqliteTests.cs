@@ -3,6 +3,7 @@ using MailProxy.Directory.Providers.Sql;
 using MailProxy.Directory.Tests.Providers.File;
 using MailProxy.Testing;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
@@ -217,19 +218,23 @@ public sealed class SqliteTests : IDisposable
     [Fact]
     public async Task An_endless_query_is_ended_and_does_not_block_others()
     {
-        await using var directory = await StartAsync(options =>
+        var (time, patience) = (new FakeTimeProvider(), TimeSpan.FromMinutes(2));
+        await using var directory = await StartAsync(time, options =>
         {
             (options.Connections, options.Timeout) = (2, TimeSpan.FromSeconds(3));
             options.UserQuery = "SELECT name, password FROM users WHERE name = @user AND (@local <> 'bob' OR "
                 + "(WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n) > 0)";
         });
         var endless = directory.LogInAsync("bob@example.org", "bob");
+        Task<AuthenticationOutcome> OtherAsync() => directory.OutcomeAsync("alice@example.org", "secret").WaitAsync(patience);
         for (var login = 0; login < 50; login++)
         {
-            Assert.Equal(AuthenticationOutcome.Authenticated, await directory.OutcomeAsync("alice@example.org", "secret"));
+            Assert.Equal(AuthenticationOutcome.Authenticated, await OtherAsync());
         }
 
-        Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, (await endless).Outcome);
+        Assert.False(endless.IsCompleted);
+        time.Advance(TimeSpan.FromSeconds(3));
+        Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, (await endless.WaitAsync(patience)).Outcome);
 
         // Cancelled queries must free their threads too.
         using var gone = new CancellationTokenSource();
@@ -241,7 +246,7 @@ public sealed class SqliteTests : IDisposable
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => one);
         }
 
-        Assert.Equal(AuthenticationOutcome.Authenticated, await directory.OutcomeAsync("alice@example.org", "secret"));
+        Assert.Equal(AuthenticationOutcome.Authenticated, await OtherAsync());
     }
 
     [Fact]
@@ -276,9 +281,11 @@ public sealed class SqliteTests : IDisposable
         Assert.Contains(detail, directory.Unreadiness, StringComparison.Ordinal);
     }
 
-    private async Task<SqlUserDirectory> StartAsync(Action<SqlDirectoryOptions>? change = null)
+    private Task<SqlUserDirectory> StartAsync(Action<SqlDirectoryOptions>? change = null) => StartAsync(TimeProvider.System, change);
+
+    private async Task<SqlUserDirectory> StartAsync(TimeProvider time, Action<SqlDirectoryOptions>? change)
     {
-        var directory = SqlRig.Sqlite(Database, change);
+        var directory = SqlRig.Sqlite(Database, change, time);
         await directory.StartAsync(CancellationToken.None);
         Assert.Null(directory.Unreadiness);
         return directory;
