@@ -2,6 +2,7 @@ using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Blobs;
 using MailProxy.Store.Engine.Disk;
+using MailProxy.Store.Engine.Hashed;
 using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
@@ -165,11 +166,28 @@ public abstract class DeliveryTests(EngineKind engine) : EngineTests(engine)
     {
         await using var store = await TestStore.OpenAsync();
         const int Count = 400;
-        await Task.WhenAll(Enumerable.Range(0, Count).Select(i => store.DeliverAsync($"message {i}", $"user{i % 10}@example.org")));
+        var users = Enumerable.Range(0, 10).Select(user => $"user{user}@example.org").ToList();
+
+        // Without a reliable syncfs, as in a container, these engines sync each file before they queue the change.
+        using var syncfs = FileSystemSync.TryOpen(store.Data);
+        var ownSyncs = Kind is EngineKind.Hashed or EngineKind.Maildir && syncfs is null ? Count : 0;
+
+        // The deliveries arrive while the committer is busy. Otherwise a fast disk could finish each before the next comes.
+        // Their users are in memory, so that none waits for the database on its way.
+        users.ForEach(user => store.Engine.Parts.Users.Read(user, state => state.Name));
+        List<Task> deliveries = [];
+        Assert.True(await store.Engine.Parts.Committer.SubmitAsync(
+            _ =>
+            {
+                deliveries.AddRange(Enumerable.Range(0, Count).Select(i => store.DeliverAsync($"message {i}", users[i % 10])));
+                return SpinWait.SpinUntil(() => store.Engine.Counters.FileSyncs >= ownSyncs, TimeSpan.FromMinutes(2));
+            },
+            Stop));
+        await Task.WhenAll(deliveries);
 
         Assert.Equal(Count, store.Engine.Counters.Changes);
         Assert.InRange(store.Engine.Counters.Groups, 1, Count / 2);
-        Assert.InRange(store.Engine.Counters.FileSyncs, 0, Count / 2);
+        Assert.InRange(store.Engine.Counters.FileSyncs - ownSyncs, 0, Count / 2);
         HashSet<string?> seen = [];
         for (var user = 0; user < 10; user++)
         {

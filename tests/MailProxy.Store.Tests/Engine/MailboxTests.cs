@@ -227,20 +227,23 @@ public abstract class MailboxTests(EngineKind engine) : EngineTests(engine)
     public async Task A_change_during_a_load_is_not_missed()
     {
         await using var store = await TestStore.OpenAsync(options => options.MaxIdleEntries = 0);
-        var deliveries = Task.WhenAll(Enumerable.Range(0, 200).Select(i => store.DeliverAsync($"{i}", Alice)));
-        var opened = 0;
-        while (!deliveries.IsCompleted)
+        List<Task> deliveries = [];
+        while (deliveries.Count < 200 || !deliveries.TrueForAll(delivery => delivery.IsCompleted))
         {
+            // Deliveries begin between the loads. If all began first, a fast disk would finish them before the first load.
+            if (deliveries.Count < 200)
+            {
+                deliveries.Add(store.DeliverAsync($"{deliveries.Count}", Alice));
+            }
+
             await using var mailbox = await store.MailboxAsync(Alice);
             var snapshot = mailbox.Snapshot;
             var count = snapshot.Messages.Length;
             Assert.Equal(Enumerable.Range(1, count).Select(uid => (uint)uid), snapshot.Messages.Select(message => message.Uid));
             Assert.Equal((uint)count + 1, snapshot.UidNext);
-            opened++;
         }
 
-        await deliveries;
-        Assert.True(opened > 0);
+        await Task.WhenAll(deliveries);
         await using var inbox = await store.MailboxAsync(Alice);
         Assert.Equal(200, inbox.Snapshot.Messages.Length);
     }

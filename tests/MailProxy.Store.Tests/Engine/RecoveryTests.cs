@@ -57,6 +57,9 @@ public sealed class RecoveryTests() : EngineTests(EngineKind.Hashed)
 
         // A start checks the message files from the number OpenLink on. After a clean close, OpenLink equals NextLink, so there are no files to check.
         await store.DeliverAsync("again", Alice);
+
+        // Without a reliable syncfs, a message's link is still open in its own batch. The next batch records that it is closed.
+        await store.Engine.OpenUserAsync("carol@example.org", Stop);
         await store.CloseAsync();
         using var database = RocksDatabase.Open(new StoreFolders(store.Data).Database);
         Assert.Equal(5ul, database.GetNumber(StoreKeys.OpenLink));

@@ -255,7 +255,7 @@ public sealed class UnsyncedTests() : EngineTests(EngineKind.Hashed)
         if (sync is null)
         {
             await store.DisposeAsync();
-            Assert.Skip($"{store.Data} is on a file system whose sync is not relied on ({new DriveInfo(store.Data).DriveFormat}).");
+            Assert.Skip($"{store.Data} is on a file system whose sync is not relied on.");
         }
 
         return store;
