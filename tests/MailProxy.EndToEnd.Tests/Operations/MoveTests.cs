@@ -1,5 +1,6 @@
 using MailKit;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
@@ -8,7 +9,12 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 public sealed class MoveTests(DevClusterFixture cluster)
 {
     [Fact]
-    public async Task A_pin_ends_a_session_in_idle_within_a_second_and_the_next_login_goes_to_the_new_store()
+    public Task A_pin_ends_a_session_in_idle_and_the_next_login_goes_to_the_new_store() => PinAsync();
+
+    // This measures real time, which no quick test may depend on.
+    [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
+    public async Task A_pin_ends_a_session_in_idle_within_a_second()
     {
         // The machine may stall for a second, but not in five attempts.
         var times = new List<TimeSpan>();

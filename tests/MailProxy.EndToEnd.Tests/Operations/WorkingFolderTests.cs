@@ -27,7 +27,8 @@ public sealed class WorkingFolderTests
             Access = new { MasterUser = "proxy", MasterPasswordFile = "master", AllowClearText = true },
         }));
 
-        await using var store = MailProxyProcess.StartWithin(["env", "--chdir", folder.Path], "store", "--config", folder.File("store.json"));
+        string[] inFolder = ["sh", "-c", "cd \"$0\" && exec \"$@\"", folder.Path];
+        await using var store = MailProxyProcess.StartWithin(inFolder, "store", "--config", folder.File("store.json"));
 
         await store.SeeAsync("Store store-1 serves");
         Assert.DoesNotContain(new DirectoryInfo($"/proc/{store.Id}/fd").GetFileSystemInfos(), file => file.LinkTarget == "anon_inode:inotify");
