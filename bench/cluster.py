@@ -5,21 +5,23 @@ import pathlib
 import types
 
 import loopback
-import stores
+from rigs.ports import free_port
+from rigs.processes import running
+from rigs.program import PROGRAM
 
 DEV_CONSUL, DEV_IMAP = 7500, 143
 
 
 def listeners(protocols, tls: str):
-    return [{"Protocol": protocol, "Address": "127.0.0.1", "Port": loopback.free_port(), "Tls": tls} for protocol in protocols]
+    return [{"Protocol": protocol, "Address": "127.0.0.1", "Port": free_port(), "Tls": tls} for protocol in protocols]
 
 
 @contextlib.contextmanager
 def agent(folder: pathlib.Path):
     """Starts `mailproxy dev`, and yields the address of its Consul agent. It writes its certificates to dev/tls in the folder."""
     base = loopback.dev_base()
-    dev = ["dotnet", str(stores.PROGRAM), "dev", "--one-process", "--stores", "1", "--port-base", str(base), "--data", str(folder / "dev")]
-    with stores.running(dev, base + DEV_IMAP):
+    dev = ["dotnet", str(PROGRAM), "dev", "--one-process", "--stores", "1", "--port-base", str(base), "--data", str(folder / "dev")]
+    with running(dev, base + DEV_IMAP):
         yield f"127.0.0.1:{base + DEV_CONSUL}"
 
 
@@ -37,7 +39,7 @@ def cluster(folder: pathlib.Path, homes: dict[str, str], store_settings: dict, *
         def start(kind: str, name: str, config: dict) -> int:
             path = folder / f"{name}.json"
             path.write_text(json.dumps(common | {"Node": {"Name": name, "HostName": "localhost", "Address": "127.0.0.1"}} | config))
-            return stack.enter_context(stores.running(["dotnet", str(stores.PROGRAM), kind, "--config", str(path)], config["Listeners"][-1]["Port"]))
+            return stack.enter_context(running(["dotnet", str(PROGRAM), kind, "--config", str(path)], config["Listeners"][-1]["Port"]))
 
         processes = {name: start("store", name, {
             "Store": {"Data": str(folder / name)} | store_settings,

@@ -1,63 +1,20 @@
-"""Runs a real Consul server, and counts what it writes and what it sends."""
+"""The benchmarks' settings for a real Consul server, and a meter for what it sends."""
 import asyncio
-import base64
 import contextlib
-import json
 import multiprocessing
 import pathlib
-import shutil
 import socket
-import time
-import urllib.request
 
-import loopback
-import stores
-
-PROGRAM = shutil.which("consul") or shutil.which("consul", path=loopback.ROOT / "TestResults/consul/bin")
-MOST_OPERATIONS = 64  # in one transaction
+from rigs.consul import Consul, running_consul
+from rigs.ports import free_port
 
 
-class Consul:
-    def __init__(self, port: int, process: int):
-        self.port, self.process = port, process
-
-    def ask(self, path: str, body: object = None) -> object:
-        request = urllib.request.Request(f"http://127.0.0.1:{self.port}/v1/{path}", method="GET" if body is None else "PUT",
-                                         data=None if body is None else json.dumps(body).encode())
-        try:
-            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as answer:
-                return json.loads(answer.read() or "null")
-        except urllib.error.HTTPError as refusal:
-            if refusal.code == 404:
-                return []
-            raise
-
-    def put(self, values: dict[str, str]) -> None:
-        operations = [{"KV": {"Verb": "set", "Key": key, "Value": base64.b64encode(value.encode()).decode()}} for key, value in values.items()]
-        for first in range(0, len(operations), MOST_OPERATIONS):
-            self.ask("txn", operations[first:first + MOST_OPERATIONS])
-
-    def writes(self) -> int:
-        """The number of entries in Raft's log. Each is one agreement of the servers, and one write to their disks."""
-        return int(self.ask("agent/self")["Stats"]["raft"]["last_log_index"])
-
-
-@contextlib.contextmanager
 def server(folder: pathlib.Path):
     """Yields a Consul with its data on the disk. It has no limit for connections from one address, because all its clients share one."""
-    if PROGRAM is None:
-        raise SystemExit("consul is not installed: run tests/install")
-    ports = {name: loopback.free_port() for name in ("http", "server", "serf_lan")}
-    (folder / "consul.json").write_text(json.dumps({
-        "server": True, "bootstrap": True, "data_dir": str(folder / "consul"), "bind_addr": "127.0.0.1", "log_level": "error", "disable_update_check": True,
-        "ports": ports | {"dns": -1, "grpc": -1, "serf_wan": -1}, "limits": {"http_max_conns_per_client": 0}, "connect": {"enabled": False}}))
-    with stores.running([PROGRAM, "agent", "-config-file", str(folder / "consul.json")], ports["http"]) as process:
-        consul, deadline = Consul(ports["http"], process), time.monotonic() + 60
-        while not (consul.ask("status/leader") and consul.ask("health/service/consul?passing")):
-            if time.monotonic() > deadline:
-                raise SystemExit("Consul has elected no leader")
-            time.sleep(0.2)
-        yield consul
+    ports = {name: free_port() for name in ("http", "server", "serf_lan")}
+    return running_consul(folder, {
+        "server": True, "bootstrap": True, "data_dir": str(folder / "consul"), "ports": ports | {"dns": -1, "grpc": -1, "serf_wan": -1},
+        "limits": {"http_max_conns_per_client": 0}, "connect": {"enabled": False}}, Consul(ports["http"]))
 
 
 def _relay(listener: socket.socket, port: int, octets) -> None:

@@ -12,7 +12,8 @@ import urllib.request
 
 import cgroup
 import peers
-import stores
+from rigs.ports import listens
+from rigs.processes import running, wait_for_port
 
 Figures = dict[str, float]
 AFTERMATH = 0.12  # s; MailProxy writes its access log up to 0.1 s after a session
@@ -34,7 +35,7 @@ class LoadedProxy:
     def __init__(self, stack: contextlib.ExitStack, setup: peers.Setup, command: list):
         self.stack, self.setup, self.scraped, self.holder = stack, setup, 0.0, None
         keys = setup.keys
-        stack.enter_context(stores.running([keys / "fakestore", *map(str, setup.store.values()), keys / "store.pem", keys / "ca.crt"], setup.store["imaps"]))
+        stack.enter_context(running([keys / "fakestore", *map(str, setup.store.values()), keys / "store.pem", keys / "ca.crt"], setup.store["imaps"]))
         self.group = stack.enter_context(contextlib.closing(cgroup.Cgroup(setup.folder.name)))
         with setup.log.open("a") as log:
             self.process = subprocess.Popen(command, preexec_fn=self.group.enter, stdout=log, stderr=log)
@@ -43,11 +44,7 @@ class LoadedProxy:
         raise SystemExit(f"{self.setup.folder.name} {problem}. The end of its log:\n{self.setup.log.read_text()[-2000:]}")
 
     def await_start(self) -> None:
-        deadline = time.monotonic() + 120
-        while not stores.listens(self.setup.ports["imaps"]):
-            if self.process.poll() is not None or time.monotonic() > deadline:
-                self.fail("does not listen")
-            time.sleep(0.1)
+        wait_for_port(self.setup.ports["imaps"], self.process, self.setup.log)
 
     def load(self, case: Case, seconds: float) -> Figures:
         self._tickets(case.resumes)
@@ -134,7 +131,7 @@ class LoadedProxy:
 
     def _cpu_after(self) -> float:
         """Reads the CPU time when the log is written and, if they are due, the metrics are read."""
-        if time.monotonic() > self.scraped + SCRAPE and stores.listens(self.setup.ports["metrics"]):
+        if time.monotonic() > self.scraped + SCRAPE and listens(self.setup.ports["metrics"]):
             self.scraped = time.monotonic()
             with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:{self.setup.ports['metrics']}/metrics") as answer:
                 answer.read()

@@ -7,28 +7,26 @@ import multiprocessing
 import os
 import pathlib
 import random
-import resource
 import socket
 import subprocess
-import sys
 import tempfile
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+from rigs import certificates
+from rigs.paths import ROOT
+from rigs.ports import free_port, listens
+from rigs.waiting import wait_for
+
 PLAIN, IMPLICIT_TLS, SUBMISSION = 0, 1, 4  # Indexes of listeners in config/bench.json.
 LISTENERS = 6
 TICKS = os.sysconf("SC_CLK_TCK")
 DEV_PORTS = 24, 25, 110, 143, 465, 587, 993, 995, 7080, 7081, 7082, 7083, 7500, 9124, 9180, 9193, 9195  # Added to --port-base by `mailproxy dev --stores 1`.
-_held = []
 
 
 def certificate(folder: pathlib.Path, algorithm: str) -> dict[str, str]:
     """Makes a self-signed certificate (rsa or ec). Returns the environment variables from which config/bench.json reads its file names."""
-    key = {"rsa": ["rsa:2048"], "ec": ["ec", "-pkeyopt", "ec_paramgen_curve:P-256"]}[algorithm]
-    files = {"YARDSTICK_CERT": str(folder / "cert.pem"), "YARDSTICK_KEY": str(folder / "key.pem")}
-    command = ["openssl", "req", "-x509", "-nodes", "-days", "2", "-subj", "/CN=mail.example.org", "-newkey", *key]
-    subprocess.run([*command, "-out", files["YARDSTICK_CERT"], "-keyout", files["YARDSTICK_KEY"]], check=True, capture_output=True)
-    return files
+    certificates.issue(folder / "bench", "mail.example.org", algorithm=algorithm)
+    return {"YARDSTICK_CERT": str(folder / "bench.crt"), "YARDSTICK_KEY": str(folder / "bench.key")}
 
 
 def usual_curve(folder: pathlib.Path, settings: str = "Groups = X25519:P-256") -> str:
@@ -37,33 +35,10 @@ def usual_curve(folder: pathlib.Path, settings: str = "Groups = X25519:P-256") -
     return str(folder / "openssl.cnf")
 
 
-def enter_own_network() -> None:
-    """Runs the script again in a new network namespace, with as many descriptors as are allowed. Needs root."""
-    if "OWN_NETWORK" not in os.environ:
-        os.execvpe("unshare", ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", sys.executable, os.path.abspath(sys.argv[0]), *sys.argv[1:]],
-                   {**os.environ, "OWN_NETWORK": "1", "PATH": os.environ["PATH"] + ":/usr/sbin"})
-    raise_descriptor_limit()
-
-
-def raise_descriptor_limit() -> None:
-    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-
-
 def compile_load(folder: pathlib.Path):
     """Compiles fakestore.c and loadgen.c, and puts the programs into the folder."""
     for name in "fakestore", "loadgen":
         subprocess.run(["gcc", "-O2", "-w", "-o", folder / name, ROOT / f"bench/{name}.c", "-lssl", "-lcrypto"], check=True)
-
-
-def free_port(port: int = 0) -> int:
-    """Reserves a port until this process ends, and returns it. With port=0, the system chooses it. tests/MailProxy.Testing/HeldPort.cs works the same way.
-
-    A socket binds the port but does not listen. A server can still listen there if it sets SO_REUSEADDR, which all servers in these scripts do."""
-    holder = socket.socket()
-    holder.bind(("", port))
-    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-    _held.append(holder)
-    return holder.getsockname()[1]
 
 
 def dev_base() -> int:
@@ -187,14 +162,9 @@ class Node:
 
     def wait(self, patience=30.0):
         """Returns once the listener takes connections."""
-        deadline = time.monotonic() + patience
-        while time.monotonic() < deadline:
-            if (words := self.ended()) is not None:
-                raise SystemExit(f"the node did not start: {words}")
-            with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self.port)):
-                return
-            time.sleep(0.02)
-        raise SystemExit("the node does not listen")
+        wait_for("the node's port", lambda: self.ended() is not None or listens(self.port), patience, interval=0.02)
+        if (words := self.ended()) is not None:
+            raise SystemExit(f"the node did not start: {words}")
 
 
 def receive_line(connection) -> bytes:

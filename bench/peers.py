@@ -3,10 +3,13 @@ import dataclasses
 import json
 import os
 import pathlib
-import subprocess
 
-import consul
-import loopback
+import rigs.dovecot
+import rigs.haproxy
+import rigs.nginx
+from rigs import certificates
+from rigs.consul import Consul
+from rigs.ports import free_port
 
 CONNECTIONS = 9000
 LISTENERS = "imap", "imaps", "pop3", "pop3s", "submission", "mx"  # in the order of config/bench.json
@@ -19,8 +22,8 @@ class Setup:
     folder: pathlib.Path
     keys: pathlib.Path
     is_deployed: bool
-    ports: dict[str, int] = dataclasses.field(default_factory=lambda: {name: loopback.free_port() for name in (*LISTENERS, "metrics")})
-    store: dict[str, int] = dataclasses.field(default_factory=lambda: {name: loopback.free_port() for name in STORE_PORTS})
+    ports: dict[str, int] = dataclasses.field(default_factory=lambda: {name: free_port() for name in (*LISTENERS, "metrics")})
+    store: dict[str, int] = dataclasses.field(default_factory=lambda: {name: free_port() for name in STORE_PORTS})
     bulk_ports: dict[str, int] = dataclasses.field(default_factory=dict)  # for a proxy that needs other settings for large transfers
 
     @property
@@ -35,13 +38,14 @@ class Setup:
 def make_keys(folder: pathlib.Path) -> None:
     """Makes a CA and three ECDSA certificates. NAME.pem has both NAME.crt and NAME.key."""
     for name, host in ("ca", "authority"), ("proxy", "mail.example.org"), ("store", "localhost"), ("client", "proxy-1"):
-        signed = [] if name == "ca" else ["-CA", "ca.crt", "-CAkey", "ca.key", "-addext", "basicConstraints=CA:FALSE", "-addext", f"subjectAltName=DNS:{host},IP:127.0.0.1"]
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "365", "-subj", f"/CN={host}",
-                        "-keyout", f"{name}.key", "-out", f"{name}.crt", *signed], cwd=folder, check=True, capture_output=True)
+        if name == "ca":
+            certificates.issue(folder / name, host, days=365)
+        else:
+            certificates.issue(folder / name, host, f"DNS:{host}", "IP:127.0.0.1", authority=folder / "ca", days=365)
         (folder / f"{name}.pem").write_text((folder / f"{name}.crt").read_text() + (folder / f"{name}.key").read_text())
 
 
-def mailproxy(setup: Setup, command: list[str], agent: consul.Consul | None) -> list:
+def mailproxy(setup: Setup, command: list[str], agent: Consul | None) -> list:
     keys, name = setup.keys, setup.folder.name
     if not setup.is_deployed:
         settings = [f"Listeners:{index}:Port={setup.ports[listener]}" for index, listener in enumerate(LISTENERS)]
@@ -71,7 +75,7 @@ def haproxy(setup: Setup, root: pathlib.Path | None = None) -> list:
         ("imap", "", "imap", ""), ("pop3", "", "pop3", ""), ("submission", "", "smtp", ""), ("imaps", front, "imap", "")]
     # Splicing is for large answers, and splice-auto does not notice these. So the bulk cases get listeners of their own.
     for name in () if setup.is_deployed else ("imap", "pop3"):
-        setup.ports[f"{name}-bulk"] = setup.bulk_ports[name] = loopback.free_port()
+        setup.ports[f"{name}-bulk"] = setup.bulk_ports[name] = free_port()
         routes.append((f"{name}-bulk", "\n option splice-response", name, ""))
     config = setup.write("haproxy.cfg", f"""global
  nbthread {os.cpu_count()}
@@ -84,22 +88,19 @@ defaults
  timeout server 1h
  timeout connect 5s
 """ + "".join(f"listen {name}\n bind 127.0.0.1:{setup.ports[name]}{bind}\n server s 127.0.0.1:{setup.store[to]}{server}\n" for name, bind, to, server in routes))
-    if root is None:
-        return ["haproxy", "-db", "-f", config]
-    loader = next(root.glob("usr/lib/*-linux-gnu/ld-linux*.so.*"))
-    return [loader, "--library-path", loader.parent, root / "usr/sbin/haproxy", "-db", "-f", config]
+    return rigs.haproxy.command(config, root)
 
 
 def nginx(setup: Setup) -> list:
     servers = (("imap", "", "imap"), ("imaps", " ssl", "imap"), ("pop3", "", "pop3"), ("submission", "", "smtp; smtp_auth plain"), ("mx", "", "smtp; smtp_auth none"))
-    return ["nginx", "-p", "/usr/share/nginx", "-c", setup.write("nginx.conf", f"""
+    return rigs.nginx.command(setup.write("nginx.conf", f"""
 load_module modules/ngx_mail_module.so;
-daemon off; worker_processes {os.cpu_count()}; pid {setup.folder}/nginx.pid; error_log {setup.log} warn;
+worker_processes {os.cpu_count()}; pid {setup.folder}/nginx.pid; error_log {setup.log} warn;
 events {{ worker_connections {CONNECTIONS}; multi_accept on; }}
 mail {{ server_name mail.example.org; auth_http 127.0.0.1:{setup.store["http"]}/auth; proxy_pass_error_message on; xclient on;
 imap_capabilities IMAP4rev1 SASL-IR IDLE ID LITERAL+;
 ssl_certificate {setup.keys}/proxy.crt; ssl_certificate_key {setup.keys}/proxy.key; ssl_protocols TLSv1.2 TLSv1.3;
-""" + "".join(f"server {{ listen 127.0.0.1:{setup.ports[name]}{tls} backlog=4096; protocol {protocol}; }}\n" for name, tls, protocol in servers) + "}\n")]
+""" + "".join(f"server {{ listen 127.0.0.1:{setup.ports[name]}{tls} backlog=4096; protocol {protocol}; }}\n" for name, tls, protocol in servers) + "}\n"))
 
 
 def dovecot(setup: Setup) -> list:
@@ -132,4 +133,4 @@ passdb {{
         text += f"service {protocol}-login {{\n  service_count = 0\n  process_min_avail = {os.cpu_count()}\n  process_limit = {os.cpu_count()}\n"
         text += f"  client_limit = {CONNECTIONS}\n  vsz_limit = 8G\n"
         text += "".join(f"  inet_listener {name} {{\n    port = {setup.ports[name]}\n  }}\n" for name in listeners) + "}\n"
-    return ["dovecot", "-F", "-c", setup.write("dovecot.conf", text)]
+    return rigs.dovecot.command(setup.write("dovecot.conf", text))

@@ -1,13 +1,10 @@
-"""Runs Debian's PostgreSQL server with a separate data folder. The server syncs to disk before it confirms a commit."""
+"""The settings of PostgreSQL for the benchmarks of stores."""
 import contextlib
-import os
 import pathlib
-import shutil
-import subprocess
+import re
 
-import loopback
+from rigs import postgres
 
-PROGRAMS = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb"), default=None)
 LOG_FILES = 64  # number of write-ahead log files, of 16 MB each
 
 
@@ -18,25 +15,17 @@ def server(folder: pathlib.Path, has_log_files: bool = False):
     With has_log_files, the write-ahead log files are created in advance. The server then reuses them, like a server that has run for a while.
     A new server must first fill each log file with zeros.
     """
-    if PROGRAMS is None:
+    if not postgres.is_installed():
         print("postgresql is not installed: the engine database is left out")
         yield None
         return
 
-    def run(program, *arguments):
-        subprocess.run([PROGRAMS.parent / program, "-D", data, *arguments], check=True, stdout=subprocess.DEVNULL, cwd="/", **owner)
-
-    data, port, owner = folder / "postgres", loopback.free_port(), {"user": "postgres"} if os.geteuid() == 0 else {}
-    data.mkdir()
-    if owner:
-        folder.chmod(0o755)
-        shutil.chown(data, "postgres")
-    run("initdb", "-U", "store", "--auth=trust", "--no-sync", "-E", "UTF8", "--locale=C")
-    run("pg_ctl", "start", "-w", "-l", data / "log", "-o", f"-p {port} -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c min_wal_size=1GB")
-    try:
+    with postgres.running(folder, "store", ["--no-sync", "-E", "UTF8", "--locale=C"], ["min_wal_size=1GB"]) as port:
         if has_log_files:
             script = "SELECT txid_current(), pg_switch_wal();\n" * LOG_FILES + "CHECKPOINT;\n"
-            subprocess.run([PROGRAMS.parent / "psql", "-h", "127.0.0.1", "-p", str(port), "-U", "store", "postgres"], input=script, text=True, check=True, stdout=subprocess.DEVNULL)
+            postgres.sql(port, "store", script)
         yield f"Host=127.0.0.1;Port={port};Username=store;Database=postgres;SSL Mode=Disable"
-    finally:
-        run("pg_ctl", "stop", "-m", "immediate")
+
+
+def sql(connection: str, script: str) -> str:
+    return postgres.sql(int(re.search(r"Port=(\d+)", connection)[1]), "store", script)

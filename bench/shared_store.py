@@ -1,49 +1,21 @@
 """Helpers for server-death and instructions-per-login: a Consul agent, proxies, and a store whose servers share its mailboxes."""
 
 import base64
-import hashlib
 import http.client
 import json
 import os
 import signal
-import socket
 import subprocess
 import sys
-import time
 
-import loopback
+from rigs.paths import ROOT
+from rigs.places import PLACES, places_in
+from rigs.ports import free_port
+from rigs.processes import wait_for_port
+from rigs.program import PROGRAM
 
-PROGRAM = loopback.ROOT / "src/MailProxy/bin/Release/net10.0/mailproxy.dll"
-BENCHMARKS = loopback.ROOT / "bench/MailProxy.Benchmarks/bin/Release/net10.0/MailProxy.Benchmarks.dll"
+BENCHMARKS = ROOT / "bench/MailProxy.Benchmarks/bin/Release/net10.0/MailProxy.Benchmarks.dll"
 STORE = "shared"
-PLACES = 4096
-PATIENCE = 120.0
-
-
-def place_of(user):
-    """Returns the user's place: the hash bucket that decides which server gets the user. Must match src/MailProxy.Routing/Places/PlaceHash.cs."""
-    return int.from_bytes(hashlib.sha256(user.encode()).digest()[4:8], "big") % PLACES
-
-
-def places_in(ranges):
-    """Converts a list of ranges, such as "0-9,12", to a set of numbers."""
-    found = set()
-    for part in (ranges or "").split(","):
-        if part:
-            ends = part.split("-")
-            found.update(range(int(ends[0]), int(ends[-1]) + 1))
-    return found
-
-
-def wait_for_port(port, process, log=None):
-    until = time.monotonic() + PATIENCE
-    while time.monotonic() < until and process.poll() is None:
-        try:
-            socket.create_connection(("127.0.0.1", port)).close()
-            return
-        except ConnectionError:
-            time.sleep(0.05)
-    raise SystemExit("nothing listens on %d%s" % (port, ": " + open(log).read()[-2000:] if log else ""))
 
 
 class Cluster:
@@ -52,14 +24,14 @@ class Cluster:
     def __init__(self, folder, settings, log="information"):
         """`settings` becomes the section Routing:Servers of each proxy's configuration."""
         self.folder, self._settings, self._log, self._processes, self.nodes = folder, settings, log, [], {}
-        self._consul = loopback.free_port()
+        self._consul = free_port()
         self._secret("token", "t" * 32)
 
     def __enter__(self):
         signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))   # Run __exit__ on SIGTERM too, or the child processes would keep running.
         for program in (PROGRAM, BENCHMARKS):
             if not program.exists():
-                raise SystemExit("build first: dotnet build %s -c Release" % program.relative_to(loopback.ROOT).parents[3])
+                raise SystemExit("%s is missing: build it with -c Release" % program)
         agent = subprocess.Popen(["dotnet", str(BENCHMARKS), "consul", str(self._consul)])
         self._processes.append(agent)
         wait_for_port(self._consul, agent)
@@ -113,7 +85,7 @@ class Cluster:
                 "Consul": {"Address": "127.0.0.1:%d" % self._consul},
                 "Routing": {"LastGood": {"File": self._path(name + ".routes")}, "Servers": self._settings},
                 "Stores": {"Login": "password"},
-                "Admin": {"Port": loopback.free_port(), "TokenFile": self._path("token")},
+                "Admin": {"Port": free_port(), "TokenFile": self._path("token")},
                 "Limits": {"ConnectionsPerAddress": 100_000},
                 "Log": {"Level": self._log, "Format": "console"}}, file)
         with open(self._path(name + ".log"), "a") as log:
@@ -123,7 +95,7 @@ class Cluster:
         self._processes.append(process)
 
     def port_of(self, name):
-        return self.nodes[name][1] if name in self.nodes else loopback.free_port()
+        return self.nodes[name][1] if name in self.nodes else free_port()
 
     def wait_for_proxy(self, name):
         process, port = self.nodes[name]

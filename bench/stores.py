@@ -7,25 +7,13 @@ import pathlib
 import pwd
 import shutil
 import socket
-import subprocess
-import tempfile
-import time
 import types
 
 import loopback
-
-PROGRAM = pathlib.Path(os.environ.get("MAILPROXY_DLL") or loopback.ROOT / "src/MailProxy/bin/Release/net10.0/mailproxy.dll")
-DOVECOT = "/usr/sbin/dovecot"
-
-
-def tree(process: int) -> list[int]:
-    """Returns the IDs of a process and of all its descendants."""
-    found = [process]
-    for parent in found:
-        for children in pathlib.Path(f"/proc/{parent}/task").glob("*/children"):
-            with contextlib.suppress(OSError):
-                found += map(int, children.read_text().split())
-    return found
+import rigs.dovecot
+from rigs.ports import free_port
+from rigs.processes import running, tree
+from rigs.program import PROGRAM
 
 
 def cpu_of_tree(process: int) -> float:
@@ -35,30 +23,6 @@ def cpu_of_tree(process: int) -> float:
         with contextlib.suppress(OSError):
             ticks += sum(map(int, pathlib.Path(f"/proc/{number}/stat").read_text().rpartition(")")[2].split()[11:15]))
     return ticks / loopback.TICKS
-
-
-@contextlib.contextmanager
-def running(command, port: int, **more):
-    """Runs a server until the `with` block ends. Yields its process ID as soon as it listens on the port."""
-    with tempfile.TemporaryFile(mode="w+") as words:
-        process = subprocess.Popen(command, stdout=words, stderr=subprocess.STDOUT, **more)
-        try:
-            deadline = time.monotonic() + 60
-            while not listens(port):
-                if process.poll() is not None or time.monotonic() > deadline:
-                    words.seek(0)
-                    raise SystemExit(f"{command[0]} did not start: {words.read().strip()}")
-                time.sleep(0.05)
-            yield process.pid
-        finally:
-            process.terminate()
-            process.wait()
-
-
-def listens(port: int) -> bool:
-    with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
-        return True
-    return False
 
 
 def memory_of_tree(process: int) -> int:
@@ -72,7 +36,7 @@ def memory_of_tree(process: int) -> int:
 
 def configure(folder: pathlib.Path, settings: dict | None = None, **sections):
     """Writes the configuration of a reference store. Returns the store's ports, and the --config arguments to start it with."""
-    ports = {protocol: loopback.free_port() for protocol in ("lmtp", "imap", "pop3")}
+    ports = {protocol: free_port() for protocol in ("lmtp", "imap", "pop3")}
     folder.mkdir(exist_ok=True)
     (folder / "master").write_text("secret\n")
     (folder / "store.json").write_text(json.dumps({
@@ -80,7 +44,7 @@ def configure(folder: pathlib.Path, settings: dict | None = None, **sections):
         "Store": {"Data": str(folder / "mail")} | (settings or {}),
         "Listeners": [{"Protocol": protocol, "Address": "127.0.0.1", "Port": port, "Tls": "none"} for protocol, port in ports.items()],
         "Access": {"AllowClearText": True, "MasterUser": "proxy", "MasterPasswordFile": "master"},
-        "Consul": {"Address": f"127.0.0.1:{loopback.free_port()}"},
+        "Consul": {"Address": f"127.0.0.1:{free_port()}"},
         "Log": {"Level": "error"},
     } | sections))
     return ports, ["--config", str(folder / "store.json")]
@@ -96,7 +60,7 @@ def reference(folder: pathlib.Path, settings: dict | None = None, program: pathl
 @contextlib.contextmanager
 def dovecot(folder: pathlib.Path, mail_format: str):
     """Runs a Dovecot that is tuned as its documentation advises: each process is reused for many sessions. It syncs to disk before it answers."""
-    ports = {protocol: loopback.free_port() for protocol in ("lmtp", "imap", "pop3")}
+    ports = {protocol: free_port() for protocol in ("lmtp", "imap", "pop3")}
     owner = pwd.getpwnam("nobody") if os.geteuid() == 0 else pwd.getpwuid(os.geteuid())
     (folder / "mail").mkdir(parents=True)
     shutil.chown(folder / "mail", owner.pw_uid)
@@ -144,7 +108,7 @@ service lmtp {{
   }}
 }}{services}
 """)
-    with running([DOVECOT, "-F", "-c", str(folder / "dovecot.conf")], ports["pop3"]) as process:
+    with running(rigs.dovecot.command(folder / "dovecot.conf"), ports["pop3"]) as process:
         yield types.SimpleNamespace(pid=process, master="", **ports)
 
 

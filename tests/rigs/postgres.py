@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from .ports import free_port
+from .processes import Command
 
 _INSTALLED = sorted(initdb.parent for initdb in Path("/usr/lib/postgresql").glob("*/bin/initdb"))
 
@@ -22,7 +23,8 @@ def running(folder: Path, user: str, initdb_options: Sequence[str] = (), setting
     owner = "postgres" if os.geteuid() == 0 else None
 
     def run(program: str, *arguments: str | Path) -> None:
-        subprocess.run([_INSTALLED[-1] / program, "-D", data, *arguments], check=True, stdout=subprocess.DEVNULL, cwd="/", user=owner)
+        command: Command = [_INSTALLED[-1] / program, "-D", data, *arguments]
+        subprocess.run(command, check=True, stdout=subprocess.DEVNULL, cwd="/", user=owner)
 
     data.mkdir()
     if owner:
