@@ -77,6 +77,7 @@ nav:
           - sizing.md
       - Mail servers:
           - stores.md
+          - differences.md
           - dovecot.md
           - dovecot-2.4.md
           - shared-storage.md

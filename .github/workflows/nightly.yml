@@ -28,6 +28,7 @@ jobs:
           - chaos/night
           - load/full-servers
           - load/quiet-peers
+          - sites/differential
           - sites/existing-sites
           - sites/moving-in
           - sites/dovecot-2.4

@@ -1,0 +1,1 @@
+"""The differential test: one mail server runs alone, and its twin runs behind the proxy."""
