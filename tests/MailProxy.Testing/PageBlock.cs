@@ -53,7 +53,7 @@ public sealed partial record PageBlock(string Language, string? File, string Tex
            select new PageBlock(block.Groups["language"].Value, file.Success ? file.Value : null, block.Groups["text"].Value),
     ];
 
-    [GeneratedRegex(@"(?<before>[^\n]*)\n+```(?<language>\w*)\n(?<text>.*?)```", RegexOptions.Singleline)]
+    [GeneratedRegex(@"(?<before>[^\n]*)\n+ *```(?<language>\w*)\n(?<text>.*?)```", RegexOptions.Singleline)]
     private static partial Regex Block();
 
     [GeneratedRegex(@"`(?<file>/etc/[\w./-]+)`")]
