@@ -71,6 +71,12 @@ internal static class MailboxText
         return text.Append(mailbox.AsSpan(end)).ToString();
     }
 
+    public static ReadOnlySpan<char> LocalPartOf(string address)
+    {
+        var at = address.LastIndexOf('@');
+        return at < 0 ? address : address.AsSpan(0, at);
+    }
+
     /// <summary>True for an ASCII address without quotes or an address literal.</summary>
     public static bool IsPlain(string address) =>
         Ascii.IsValid(address) && address.Split('@') is [var local, var domain] && IsDotString(local) && IsDotString(domain);

@@ -22,7 +22,7 @@ internal sealed class Recipient(string address)
     /// <summary>True if the store has denied an address that the directory finds only because it takes every name.</summary>
     public bool IsGuessable { get; set; }
 
-    /// <summary>Why the directory's "no such address" is not believed, or null.</summary>
+    /// <summary>Why the directory's answer is not believed, or null.</summary>
     public FailureReport? Doubt { get; set; }
 
     public List<Delivery> Deliveries { get; } = [];

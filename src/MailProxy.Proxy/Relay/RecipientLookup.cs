@@ -29,6 +29,12 @@ internal static class RecipientLookup
         var address = MailboxText.Plain(recipient.Address);
         if (found.Outcome == LookupOutcome.Found)
         {
+            recipient.Doubt = await SenderRouting.JudgeAsync(address, found, services.Directory, cancellationToken);
+            if (recipient.Doubt is not null)
+            {
+                return;
+            }
+
             recipient.IsKnown = true;
             services.KnownUsers.Found(address, found.Users is [var owner] ? owner.Name : address);
             if (found is { LacksMembers: true } or { Users.Count: > 1 })

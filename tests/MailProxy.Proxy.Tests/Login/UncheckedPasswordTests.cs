@@ -1,4 +1,3 @@
-using System.Text;
 using MailProxy.Directory;
 using MailProxy.Proxy.Login.StoreLogin;
 using MailProxy.Proxy.Tests.Rig;
@@ -57,7 +56,7 @@ public sealed class UncheckedPasswordTests : IAsyncDisposable
         var store = await StartAsync(protocol);
         foreach (var password in new[] { "one", "two" })
         {
-            var client = await LogInAsync(protocol, password);
+            var client = await _rig.SendLoginAsync(protocol, password);
             await (await AwaitPasswordAsync(store, protocol)).SendLineAsync(answer);
             await client.ExpectAsync(heard);
         }
@@ -76,7 +75,7 @@ public sealed class UncheckedPasswordTests : IAsyncDisposable
         (_rig.Stores.Login, _options.HttpAuth.ChecksPasswords) = (method, isChecked);
         _headers.Add($"Auth-Pass: {forStore}");
         var store = await StartAsync(MailProtocol.Imap);
-        var client = await LogInAsync(MailProtocol.Imap, "mine");
+        var client = await _rig.SendLoginAsync(MailProtocol.Imap, "mine");
         await (await AwaitPasswordAsync(store, MailProtocol.Imap)).SendLineAsync(Wrong);
         await client.ExpectAsync($"a NO [{code}] *");
     }
@@ -86,7 +85,7 @@ public sealed class UncheckedPasswordTests : IAsyncDisposable
     {
         (_rig.Stores.Login, _options.HttpAuth.ChecksPasswords) = (StoreLoginMethod.Common, isChecked);
         var store = await StartAsync(MailProtocol.Imap);
-        var client = await LogInAsync(MailProtocol.Imap, "mine");
+        var client = await _rig.SendLoginAsync(MailProtocol.Imap, "mine");
         if (isChecked)
         {
             await (await AwaitPasswordAsync(store, MailProtocol.Imap)).SendLineAsync(Wrong);
@@ -103,7 +102,7 @@ public sealed class UncheckedPasswordTests : IAsyncDisposable
         var atStore = new List<DialogueClient>();
         foreach (var password in new[] { "one", "two" })
         {
-            var client = await LogInAsync(MailProtocol.Imap, password);
+            var client = await _rig.SendLoginAsync(MailProtocol.Imap, password);
             atStore.Add(await AwaitPasswordAsync(store, MailProtocol.Imap));
             client.Connection.Abort();
         }
@@ -123,7 +122,7 @@ public sealed class UncheckedPasswordTests : IAsyncDisposable
         _options.HttpAuth.ChecksPasswords = isChecked;
         await StartAsync(MailProtocol.Submission);
         _rig.Router.Pin("alice@example.org", "no-such-store");
-        await (await LogInAsync(MailProtocol.Submission, "any")).ExpectAsync(reply);
+        await (await _rig.SendLoginAsync(MailProtocol.Submission, "any")).ExpectAsync(reply);
     }
 
     private static async Task<DialogueClient> AwaitPasswordAsync(ScriptedStore store, MailProtocol protocol)
@@ -149,26 +148,6 @@ public sealed class UncheckedPasswordTests : IAsyncDisposable
         _rig.Users = _directory = UserDirectoryFactory.Create(_options, NullLoggerFactory.Instance, _rig.Time);
         await _directory.StartAsync(CancellationToken.None);
         return await _rig.StoreAsync("store-1", protocol switch { MailProtocol.Imap => 143, MailProtocol.Pop3 => 110, MailProtocol.Sieve => 4190, _ => 587 });
-    }
-
-    private async Task<DialogueClient> LogInAsync(MailProtocol protocol, string password)
-    {
-        var plain = Convert.ToBase64String(Encoding.UTF8.GetBytes($"\0alice@example.org\0{password}"));
-        var client = await _rig.ConnectAsync(protocol);
-        await client.ExpectUntilAsync(protocol == MailProtocol.Sieve ? "OK*" : "*");
-        if (protocol == MailProtocol.Submission)
-        {
-            await client.SendLineAsync("EHLO client.example.net");
-            await client.ExpectUntilAsync("250 *");
-        }
-
-        await client.SendLineAsync(protocol switch
-        {
-            MailProtocol.Imap => $"a AUTHENTICATE PLAIN {plain}",
-            MailProtocol.Sieve => $"AUTHENTICATE \"PLAIN\" \"{plain}\"",
-            _ => $"AUTH PLAIN {plain}",
-        });
-        return client;
     }
 
     private async Task<bool> IsThrottledAsync()

@@ -38,13 +38,18 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
     /// <summary>The PROXY header setting of all stores.</summary>
     public StoreProxyHeader ProxyHeader { get; set; }
 
+    public string? DefaultStore { get; set; }
+
+    /// <summary>True if stores that are added from now on take mail by SMTP, at port 25.</summary>
+    public bool StoresTakeSmtp { get; set; }
+
     /// <param name="also">The ids of scripted stores that act as additional addresses of this store.</param>
     public void AddStore(
         string id, StoreTlsMode tls = StoreTlsMode.None, string? login = "master", StoreState state = StoreState.Online, bool submission = false,
         params string[] also)
     {
         (StoreService Service, int Port)[] offers =
-            [(StoreService.Imap, 143), (StoreService.Pop3, 110), (StoreService.Lmtp, 24), (StoreService.Sieve, 4190),
+            [(StoreService.Imap, 143), (StoreService.Pop3, 110), StoresTakeSmtp ? (StoreService.Smtp, 25) : (StoreService.Lmtp, 24), (StoreService.Sieve, 4190),
                 .. submission ? [(StoreService.Submission, 587)] : Array.Empty<(StoreService, int)>()];
         lock (_lock)
         {
@@ -160,7 +165,7 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
     {
         lock (_lock)
         {
-            var id = _pins.GetValueOrDefault(user) ?? directoryHome;
+            var id = _pins.GetValueOrDefault(user) ?? directoryHome ?? DefaultStore;
             var node = id is null ? null : _stores.GetValueOrDefault(id)?.Invoke();
             var outcome = _held.Contains(user) ? RouteOutcome.Held
                 : node is null ? RouteOutcome.NoRoute
