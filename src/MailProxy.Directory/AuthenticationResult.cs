@@ -23,8 +23,8 @@ public sealed record AuthenticationResult(AuthenticationOutcome Outcome, Directo
     public bool IsSaidToAnybody { get; init; }
 
     /// <summary>
-    /// True if the directory answered with data that the proxy cannot use, such as an unknown password scheme. Some administrators write such data to lock an
-    /// account. So the login must fail, even if the cache still has an earlier successful login.
+    /// True if the directory answered with data that the proxy cannot use, such as an unknown password scheme, or if a store refused.
+    /// Some administrators lock an account in this way. So the login must fail, even if the cache still has an earlier successful login.
     /// </summary>
     public bool HasAnswered { get; init; }
 
@@ -40,7 +40,10 @@ public sealed record AuthenticationResult(AuthenticationOutcome Outcome, Directo
     /// <summary>True if the account counts as disabled only because an operator has locked it.</summary>
     public bool IsLocked { get; init; }
 
-    /// <summary>Not null if a store was to check the password, and has not.</summary>
+    /// <summary>The canonical name of the user whose login is refused, or null if the provider does not tell it.</summary>
+    public string? RefusedName { get; init; }
+
+    /// <summary>Not null if a store was to check the password, and has neither accepted it nor called it wrong.</summary>
     public Providers.Stores.IStoreFault? StoreFault { get; init; }
 
     /// <summary>Takes the store's verdict on an unchecked password. Null if wrong passwords are not counted for this login.</summary>

@@ -15,6 +15,7 @@ public sealed partial class MessageWordsTests
         ["src/MailProxy.Runtime/OlderPhrases.cs"] = "nodes up to commit e2ebe377",
         ["src/MailProxy.Routing/Consul/ConsulFaults.cs"] = "Consul",
         ["src/MailProxy.Store/Engine/Database/LibRocksDb.cs"] = "RocksDB",
+        ["src/MailProxy.Proxy/Replies/ReplyRow.cs"] = "mail stores, by the rows of ReplyTable",
         ["src/MailProxy.Directory/Providers/Ldap/BindJudge.cs"] = "LDAP servers",
         ["src/MailProxy.Directory/Import/DirectorReader.cs"] = "doveadm's table of directors",
         ["src/MailProxy.Directory/Import/DoveconfSettings.cs"] = "doveconf",

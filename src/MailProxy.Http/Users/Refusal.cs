@@ -12,7 +12,7 @@ internal sealed record Refusal(int Status, string Text)
         AuthenticationOutcome.TemporarilyUnavailable or AuthenticationOutcome.Authenticated =>
             new(StatusCodes.Status503ServiceUnavailable, Refusals.TryLater),
         AuthenticationOutcome.Throttled => new(StatusCodes.Status429TooManyRequests, "Too many attempts, please wait."),
-        AuthenticationOutcome.Disabled when !result.IsSaidToAnybody => new(StatusCodes.Status403Forbidden, "This account is disabled."),
+        AuthenticationOutcome.Disabled when !result.IsSaidToAnybody => new(StatusCodes.Status403Forbidden, result.Refusal?.Text ?? "This account is disabled."),
         AuthenticationOutcome.Expired when !isToken => new(StatusCodes.Status403Forbidden, "The password has expired."),
 
         // The client must not learn whether the user exists.

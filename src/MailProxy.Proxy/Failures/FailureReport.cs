@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Failures;
 /// The reason for the failure, for the log only: the client must never see it. If <see cref="Store"/> is set, the reason does not repeat the store's name.
 /// </param>
 /// <param name="UserText">The store's own text for the user, or null if the store sent none.</param>
-/// <param name="Refusal">The directory's own text for the client, or null if the directory gave none.</param>
+/// <param name="Refusal">The directory's or the store's text for a client of any protocol, or null if there is none.</param>
 /// <param name="Referral">The store to which the user was referred, or null if there was no referral.</param>
 internal sealed record FailureReport(ProxyFailure Failure, string Reason, string? UserText, RefusalWords? Refusal = null, UserReferral? Referral = null)
     : Directory.Providers.Stores.IStoreFault
@@ -20,11 +20,16 @@ internal sealed record FailureReport(ProxyFailure Failure, string Reason, string
 
     public bool IsLogged { get; init; }
 
+    /// <summary>What the store's refusal means, or null if the failure is no refusal by a store.</summary>
+    public ReplyMeaning? Meaning { get; init; }
+
     /// <summary>True if a store has got a name and a secret, and has refused them with no other reason.</summary>
-    public bool IsAboutCredentials { get; init; }
+    public bool IsAboutCredentials => Meaning?.Subject == ReplySubject.Credentials;
+
+    public bool MayBeWrongPassword => IsAboutCredentials || Meaning is { Subject: ReplySubject.Account, MayBeProvoked: true };
+
+    /// <summary>True if a store has refused the password or the account, so that no earlier success counts any more.</summary>
+    public bool RevokesLogin => MayBeWrongPassword || Meaning is { Subject: ReplySubject.Account, IsLasting: true };
 
     public string Detail => Store is null ? Reason : Address is null ? $"{Store}: {Reason}" : $"{Store} ({Address}): {Reason}";
-
-    public static FailureReport OfRefusedLogin(string reason, bool isAboutCredentials) =>
-        new(ProxyFailure.StoreRefusedLogin, reason, null) { IsAboutCredentials = isAboutCredentials };
 }

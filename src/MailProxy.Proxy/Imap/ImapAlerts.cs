@@ -5,7 +5,7 @@ internal static class ImapAlerts
 {
     // The maximum number of alerts at one login, and the maximum length of an alert in characters. Only a broken store sends more or longer alerts.
     private const int Most = 10;
-    private const int Longest = 500;
+    public const int Longest = 500;
 
     public static void AddIfAlert(ref List<string>? texts, ImapResponse response)
     {

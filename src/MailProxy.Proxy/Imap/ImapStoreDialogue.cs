@@ -273,26 +273,21 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
             return StoreFault(null, "login");
         }
 
-        var code = verdict.Code?.Split(' ')[0].ToUpperInvariant() ?? "";
+        var reply = StoreReply.Of(ReplyStage.ImapLogin, verdict.Status!, verdict.Code, verdict.Text);
         var detail = $"login: {verdict.Status} [{verdict.Code}] {verdict.Text}{saslError}";
-
-        // RFC 3501 6.2.3: NO means "user name or password rejected". Older servers add no code.
-        var isAboutCredentials = verdict.Status is "NO" && code is "" or "AUTHENTICATIONFAILED";
-        return code switch
+        if (reply.Code is "NO REFERRAL" or "BYE REFERRAL")
         {
-            "REFERRAL" => Outcome<StoreWelcome>.Failed(new FailureReport(ProxyFailure.StoreReferred, detail, null, null, UserReferral.OfImap(verdict.Code))),
-            _ when verdict.Status is "BYE" => Outcome<StoreWelcome>.Failed(ProxyFailure.StoreTemporaryFailure, detail),
-            "UNAVAILABLE" or "INUSE" or "SERVERBUG" => Outcome<StoreWelcome>.Failed(ProxyFailure.StoreTemporaryFailure, detail),
-            "LIMIT" => Outcome<StoreWelcome>.Failed(ProxyFailure.TooManySessions, detail, $"[LIMIT] {verdict.Text}"),
-            "ALERT" or "OVERQUOTA" => Outcome<StoreWelcome>.Failed(ProxyFailure.StoreTemporaryFailure, detail, $"[{code}] {ImapAlerts.TextOf(verdict)}"),
+            return Outcome<StoreWelcome>.Failed(new FailureReport(ProxyFailure.StoreReferred, detail, null, null, UserReferral.OfImap(verdict.Code)));
+        }
 
-            // Some stores send an alert before they refuse a login, and the alert explains why.
-            _ when alerts is [var alert, ..] =>
-                Outcome<StoreWelcome>.Failed(new FailureReport(ProxyFailure.StoreTemporaryFailure, $"{detail} (ALERT: {alert})", $"[ALERT] {alert}")
-                {
-                    IsAboutCredentials = code is "AUTHENTICATIONFAILED",
-                }),
-            _ => Outcome<StoreWelcome>.Failed(FailureReport.OfRefusedLogin(detail, isAboutCredentials)),
-        };
+        // Some stores send an alert before they refuse a login, and the alert explains why.
+        var report = LoginRefusal.ReportOf(reply, detail);
+        if (report.Failure == ProxyFailure.StoreRefusedLogin && alerts is [var alert, ..])
+        {
+            var explained = LoginRefusal.ReportOf(reply with { Code = "NO ALERT", Text = alert }, $"{detail} (ALERT: {alert})");
+            report = reply.Code == "NO AUTHENTICATIONFAILED" ? explained with { Meaning = report.Meaning } : explained;
+        }
+
+        return Outcome<StoreWelcome>.Failed(report);
     }
 }

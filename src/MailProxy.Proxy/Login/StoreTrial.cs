@@ -24,12 +24,13 @@ internal sealed class StoreTrial(LoginServices services, IRouter router, ulong s
         var failure = await TryAsync(login, session, stop);
         var protocol = ProtocolNames.Of(session.Listener.Protocol.Value);
         request.Trace?.Invoke($"the login was tried by {protocol} at {session.Route?.Store?.Key ?? "no store"}");
-        return failure switch
+        if (protocol != request.Protocol && failure is not null)
         {
-            null => new(AuthenticationOutcome.Authenticated, user, $"accepted by {session.Route!.StoreId}"),
-            { IsAboutCredentials: true } => new(AuthenticationOutcome.WrongPassword, Detail: failure.Detail),
-            _ => new(AuthenticationOutcome.TemporarilyUnavailable, Detail: failure.Detail) { StoreFault = failure },
-        };
+            // Another protocol's response code means nothing to the client, and its limit on sessions does not apply.
+            failure = failure.Meaning is { ProvesPassword: true } ? null : failure with { UserText = null };
+        }
+
+        return DirectoryVerdict.ResultOf(user, session.Route?.StoreId, failure);
     }
 
     private static async Task<FailureReport?> TryAsync(UserLogin login, SessionContext session, CancellationToken stop)

@@ -62,10 +62,14 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
             return refused;
         }
 
-        return leg.Method == StoreLoginMethod.Password
-            ? pipelining is { IsOffered: true }
-                ? await LogInPipelinedAsync(store, leg, pipelining, cancellationToken) : await LogInWithPasswordAsync(store, leg, cancellationToken)
-            : await LogInWithSaslAsync(store, leg, offers, cancellationToken);
+        if (leg.Method != StoreLoginMethod.Password)
+        {
+            return await LogInWithSaslAsync(store, leg, greeting, offers, cancellationToken);
+        }
+
+        return pipelining is { IsOffered: true }
+            ? await LogInPipelinedAsync(store, leg, greeting, pipelining, cancellationToken)
+            : await LogInWithPasswordAsync(store, leg, greeting, cancellationToken);
     }
 
     /// <summary>For a health probe: reads the store's greeting and starts TLS, but does not log in. Returns the problem, or null if there is none.</summary>
@@ -81,7 +85,7 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
     }
 
     private static async ValueTask<Outcome<StoreWelcome>> LogInWithSaslAsync(
-        ProtocolConnection store, StoreLeg leg, List<string> offers, CancellationToken cancellationToken)
+        ProtocolConnection store, StoreLeg leg, Pop3Reply greeting, List<string> offers, CancellationToken cancellationToken)
     {
         if (StoreSaslExchange.MechanismOf(leg.Method, name => IsOffered(offers, "SASL", name)) is not { } mechanism)
         {
@@ -101,28 +105,29 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
                 // An OK is invalid if the store sends it before it has received the SASL response.
                 var isSaid = isOneLine || turn > 0;
                 exchange.Forget();
-                return Verdict(isSaid || reply is { Kind: Pop3ReplyKind.Err } ? reply : null, hasSecret: isSaid, exchange.Error);
+                return Verdict(greeting, isSaid || reply is { Kind: Pop3ReplyKind.Err } ? reply : null, hasSecret: isSaid, exchange.Error);
             }
 
             await exchange.Answer(store, reply.Text).SendAsync("\r\n", cancellationToken);
         }
     }
 
-    private static async ValueTask<Outcome<StoreWelcome>> LogInWithPasswordAsync(ProtocolConnection store, StoreLeg leg, CancellationToken cancellationToken)
+    private static async ValueTask<Outcome<StoreWelcome>> LogInWithPasswordAsync(
+        ProtocolConnection store, StoreLeg leg, Pop3Reply greeting, CancellationToken cancellationToken)
     {
         await store.SendAsync($"USER {leg.User}\r\n", cancellationToken);
         var named = (await ReadAsync(store, cancellationToken)).Value;
         if (named is not { Kind: Pop3ReplyKind.Ok })
         {
-            return Verdict(named, hasSecret: false);
+            return Verdict(greeting, named, hasSecret: false);
         }
 
         await store.Write("PASS ").Write(leg.Secret.Octets.Span).SendAsync("\r\n", cancellationToken);
-        return Verdict((await ReadAsync(store, cancellationToken)).Value, hasSecret: true);
+        return Verdict(greeting, (await ReadAsync(store, cancellationToken)).Value, hasSecret: true);
     }
 
     private static async ValueTask<Outcome<StoreWelcome>> LogInPipelinedAsync(
-        ProtocolConnection store, StoreLeg leg, Pop3Pipelining pipelining, CancellationToken cancellationToken)
+        ProtocolConnection store, StoreLeg leg, Pop3Reply greeting, Pop3Pipelining pipelining, CancellationToken cancellationToken)
     {
         Pop3Reply? reply = null;
         var isNamed = false;
@@ -144,7 +149,7 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
             }
         }
 
-        return Verdict(reply, hasSecret: isNamed);
+        return Verdict(greeting, reply, hasSecret: isNamed);
     }
 
     private static async ValueTask<FailureReport?> StartTlsAsync(ProtocolConnection store, TlsClientSettings settings, CancellationToken cancellationToken)
@@ -218,7 +223,7 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
     private static Outcome<StoreWelcome> Fault(Pop3Reply? reply, string stage) =>
         Outcome<StoreWelcome>.Failed(ProxyFailure.StoreProtocolError, $"{stage}: {reply?.Text ?? "no valid answer"}");
 
-    private static Outcome<StoreWelcome> Verdict(Pop3Reply? reply, bool hasSecret, string saslError = "")
+    private static Outcome<StoreWelcome> Verdict(Pop3Reply greeting, Pop3Reply? reply, bool hasSecret, string saslError = "")
     {
         switch (reply)
         {
@@ -236,12 +241,7 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
             return Outcome<StoreWelcome>.Failed(new FailureReport(ProxyFailure.StoreReferred, detail, null, null, UserReferral.OfPop3(reply.Code)));
         }
 
-        return reply.Code?.ToUpperInvariant() switch
-        {
-            "IN-USE" or "LOGIN-DELAY" => Outcome<StoreWelcome>.Failed(ProxyFailure.TooManySessions, detail, $"[{reply.Code}] {reply.Text}"),
-            "SYS/TEMP" => Outcome<StoreWelcome>.Failed(ProxyFailure.StoreTemporaryFailure, detail),
-            null or "" or "AUTH" => Outcome<StoreWelcome>.Failed(FailureReport.OfRefusedLogin(detail, isAboutCredentials: hasSecret)),
-            _ => Outcome<StoreWelcome>.Failed(ProxyFailure.StoreRefusedLogin, detail),
-        };
+        var refusal = StoreReply.Of(hasSecret ? ReplyStage.Pop3Login : ReplyStage.Pop3Name, "-ERR", reply.Code, reply.Text);
+        return Outcome<StoreWelcome>.Failed(LoginRefusal.ReportOf(refusal with { Greeting = $"{greeting.Code} {greeting.Text}" }, detail));
     }
 }

@@ -196,10 +196,19 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
     }
 
     internal static async ValueTask<FailureReport?> LogInAsync(
-        ProtocolConnection wire, StoreLeg leg, SmtpExtensions offers, CancellationToken cancellationToken) =>
-        wire.Connection.Tls() is { IsEncrypted: true }
-            ? (await SmtpStoreDialogue.AuthenticateAsync(wire, leg, offers, false, cancellationToken)).Report
-            : new FailureReport(ProxyFailure.StoreTlsFailed, "a password is sent over TLS only: set Relay:SmarthostTls, or the relay's tls in Consul", null);
+        ProtocolConnection wire, StoreLeg leg, SmtpExtensions offers, CancellationToken cancellationToken)
+    {
+        if (wire.Connection.Tls() is not { IsEncrypted: true })
+        {
+            return new(ProxyFailure.StoreTlsFailed, "a password is sent over TLS only: set Relay:SmarthostTls, or the relay's tls in Consul", null);
+        }
+
+        // The account is the proxy's own, so its suspension must bounce nobody's mail.
+        var report = (await SmtpStoreDialogue.AuthenticateAsync(wire, leg, offers, false, cancellationToken)).Report;
+        return report?.Meaning is not { } meaning
+            ? report
+            : new(meaning.IsLasting ? ProxyFailure.StoreRefusedLogin : ProxyFailure.StoreTemporaryFailure, report.Reason, null);
+    }
 
     // Returns the MAIL command, with only those parameters that the store offers. With any other parameter, the store would refuse the message (RFC 5321
     // 4.1.1.11).

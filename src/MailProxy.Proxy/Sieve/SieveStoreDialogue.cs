@@ -35,7 +35,7 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
         }
 
         return StoreSaslExchange.MechanismOf(leg.Method, offers.Authenticates) is { } mechanism
-            ? await AuthenticateAsync(store, StoreSaslExchange.Begin(leg, mechanism), cancellationToken)
+            ? await AuthenticateAsync(store, offers, StoreSaslExchange.Begin(leg, mechanism), cancellationToken)
             : Outcome<StoreWelcome>.Failed(ProxyFailure.StoreRefusedLogin, StoreSaslExchange.Lacks);
     }
 
@@ -120,7 +120,7 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
     }
 
     private static async ValueTask<Outcome<StoreWelcome>> AuthenticateAsync(
-        ProtocolConnection store, StoreSaslExchange exchange, CancellationToken cancellationToken)
+        ProtocolConnection store, SieveCapabilities offers, StoreSaslExchange exchange, CancellationToken cancellationToken)
     {
         store.Write($"AUTHENTICATE \"{exchange.Mechanism}\" ");
         if (SieveStringWriter.LiteralHeader(exchange.Length) is { } header)
@@ -137,7 +137,7 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
             var reply = (await ReadAsync(store, cancellationToken)).Value;
             if (reply is not { Kind: SieveResponseKind.Data } || turn == TurnLimit)
             {
-                return Verdict(reply, exchange.Error);
+                return Verdict(reply, offers, exchange.Error);
             }
 
             await exchange.Answer(store.Write("\""), reply.Text).SendAsync("\"\r\n", cancellationToken);
@@ -156,7 +156,7 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
             ProxyFailure.StoreProtocolError, $"{stage}: {(response is null ? "no valid answer" : $"{response.Kind} {response.Text}")}"),
     };
 
-    private static Outcome<StoreWelcome> Verdict(SieveResponse? response, string saslError)
+    private static Outcome<StoreWelcome> Verdict(SieveResponse? response, SieveCapabilities offers, string saslError)
     {
         switch (response)
         {
@@ -166,10 +166,12 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
                 return Outcome<StoreWelcome>.Failed(new FailureReport(
                     ProxyFailure.StoreReferred, $"login: {response.Kind} (REFERRAL {response.CodeText}) {response.Text}", null, null,
                     UserReferral.OfSieve(response.CodeText)));
-            case { Kind: SieveResponseKind.No, Code: not "TRYLATER" }:
-                return Outcome<StoreWelcome>.Failed(FailureReport.OfRefusedLogin(
-                    $"login: NO {(response.Code.Length > 0 ? $"({response.Code}) " : "")}{response.Text}{saslError}",
-                    isAboutCredentials: response.Code.Length == 0));
+            case { Kind: SieveResponseKind.No } or { Kind: SieveResponseKind.Bye, Code: "TRYLATER" }:
+                var status = response.Kind == SieveResponseKind.No ? "NO" : "BYE";
+                var reply = StoreReply.Of(ReplyStage.SieveLogin, status, response.Code, response.Text);
+                return Outcome<StoreWelcome>.Failed(LoginRefusal.ReportOf(
+                    reply with { Greeting = offers.Of("IMPLEMENTATION") },
+                    $"login: {status} {(response.Code.Length > 0 ? $"({response.Code}) " : "")}{response.Text}{saslError}"));
             default:
                 return Fault(response, "login");
         }

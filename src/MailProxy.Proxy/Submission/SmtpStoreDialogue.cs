@@ -69,9 +69,8 @@ internal sealed class SmtpStoreDialogue(bool tellClientAddress, LearntMailExtens
             235 => new StoreWelcome("", "Logged in."),
             550 when UserReferral.OfSmtp(reply.Lines[^1]) is { } referral =>
                 Outcome<StoreWelcome>.Failed(new FailureReport(ProxyFailure.StoreReferred, $"AUTH: {reply.Code} {reply.Lines[^1]}", null, null, referral)),
-            >= 400 and < 500 => Outcome<StoreWelcome>.Failed(ProxyFailure.StoreTemporaryFailure, $"AUTH: {reply.Code} {reply.Lines[^1]}"),
             _ => Outcome<StoreWelcome>.Failed(
-                FailureReport.OfRefusedLogin($"AUTH: {reply.Code} {reply.Lines[^1]}{exchange.Error}", isAboutCredentials: reply.Code == 535)),
+                LoginRefusal.ReportOf(StoreReply.Of(ReplyStage.SmtpLogin, reply), $"AUTH: {reply.Code} {reply.Lines[^1]}{exchange.Error}")),
         };
     }
 

@@ -18,31 +18,14 @@ internal sealed class AnswerCache<TKey, TAnswer>(DirectoryCacheOptions options, 
     public bool HasGood => _good.Count > 0;
 
     /// <summary>Finds an answer that is new enough, so that the directory need not be asked.</summary>
-    public bool TryGetFresh(TKey key, out TAnswer answer)
-    {
-        if ((_good.TryGet(key, out var kept) && time.GetElapsedTime(kept.At) < options.Positive && !HasEnded(kept))
-            || (_refusals.TryGet(key, out kept) && time.GetElapsedTime(kept.At) < options.Negative))
-        {
-            answer = kept.Answer;
-            return true;
-        }
-
-        answer = null!;
-        return false;
-    }
+    public bool TryGetFresh(TKey key, [NotNullWhen(true)] out Kept<TAnswer>? kept) =>
+        (_good.TryGet(key, out kept) && time.GetElapsedTime(kept.At) < options.Positive && !HasEnded(kept))
+        || (_refusals.TryGet(key, out kept) && time.GetElapsedTime(kept.At) < options.Negative);
 
     /// <summary>Finds a positive answer to use while the directory is down. The answer may be hours old.</summary>
-    public bool TryGetLastGood(TKey key, out TAnswer answer, out TimeSpan age)
-    {
-        (answer, age) = (null!, default);
-        if (!_good.TryGet(key, out var kept) || HasEnded(kept))
-        {
-            return false;
-        }
-
-        (answer, age) = (kept.Answer, time.GetElapsedTime(kept.At));
-        return options.LastGood > TimeSpan.Zero && age < options.Positive + options.LastGood;
-    }
+    public bool TryGetLastGood(TKey key, [NotNullWhen(true)] out Kept<TAnswer>? kept) =>
+        _good.TryGet(key, out kept) && !HasEnded(kept)
+        && options.LastGood > TimeSpan.Zero && time.GetElapsedTime(kept.At) < options.Positive + options.LastGood;
 
     /// <param name="until">
     /// The time after which a positive answer must not be used, such as the expiry time of a token. Null if only the cache's own limits apply.

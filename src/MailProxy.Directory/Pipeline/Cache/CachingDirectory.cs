@@ -30,7 +30,7 @@ internal sealed class CachingDirectory : DelegatingDirectory
         _metrics = new DirectoryMetrics(name);
         _verdicts = new(options, EqualityComparer<VerdictKey>.Default, time);
         _addresses = new(options, EqualityComparer<AddressKey>.Default, time);
-        _refused = new(options, time);
+        _refused = new(options, _hashKey, time);
     }
 
     /// <summary>
@@ -60,15 +60,15 @@ internal sealed class CachingDirectory : DelegatingDirectory
         }
 
         var key = VerdictKey.Of(_hashKey, request, Inner.DecidesBy, Inner.Version);
-        if (_verdicts.TryGetFresh(key, out var known))
+        if (_verdicts.TryGetFresh(key, out var known) && !_refused.Overrules(known, request))
         {
             _metrics.Asked("hit");
-            return ValueTask.FromResult(known);
+            return ValueTask.FromResult(known.Answer);
         }
 
         var asking = _logins.AskAsync(key, AskAsync, (this, key, request), out var joined, cancellationToken);
         _metrics.Asked(joined ? "joined" : "miss");
-        return new(OrLastGoodAsync(key, request.AuthenticationId, asking));
+        return new(OrLastGoodAsync(key, request, asking));
     }
 
     /// <summary>Always asks the provider for the user's salt. With an old salt from the cache, logins would fail after a change of the password.</summary>
@@ -86,7 +86,7 @@ internal sealed class CachingDirectory : DelegatingDirectory
         if (_addresses.TryGetFresh(key, out var known))
         {
             _metrics.Asked("hit");
-            return ValueTask.FromResult(known);
+            return ValueTask.FromResult(known.Answer);
         }
 
         var asking = _lookups.AskAsync(key, AskAsync, (this, key), out var joined, cancellationToken);
@@ -102,7 +102,7 @@ internal sealed class CachingDirectory : DelegatingDirectory
         bool IsName(string other) => other.Equals(user, StringComparison.OrdinalIgnoreCase) || other.Equals(name, StringComparison.OrdinalIgnoreCase)
             || (!Ascii.IsValid(other) && AddressName.Parse(other, null)?.ToString() == name);
         bool IsMeant(DirectoryUser? one) => one is not null && IsName(one.Name);
-        return _verdicts.Forget((_, result) => IsMeant(result.User) || IsMeant(result.Actor))
+        return _verdicts.Forget((_, result) => IsMeant(result.User) || IsMeant(result.Actor) || IsName(result.RefusedName ?? ""))
             + _addresses.Forget((key, result) => IsName(key.Address) || result.Users.Any(IsMeant))
             + Inner.Forget(user);
     }
@@ -133,7 +133,9 @@ internal sealed class CachingDirectory : DelegatingDirectory
         // The request gets its own copy of the password, because several clients may wait for its answer. If the first client disconnects, its password is
         // wiped from memory, but the request must go on for the other clients.
         using var secret = new Secret(request.Secret.Octets.ToArray());
-        var result = await self.Inner.AuthenticateAsync(request with { Secret = secret }, cancellationToken);
+        request = request with { Secret = secret };
+        var result = await self.Inner.AuthenticateAsync(request, cancellationToken);
+        self._refused.Note(request, result);
         self._metrics.Answered("authenticate", result.Outcome.ToString(), self._time.GetElapsedTime(began));
         if (result.Outcome != AuthenticationOutcome.TemporarilyUnavailable)
         {
@@ -141,11 +143,6 @@ internal sealed class CachingDirectory : DelegatingDirectory
             if (known.IsOvertaken(result.User))
             {
                 self._verdicts.Remove(key);
-            }
-
-            if (result.Outcome is AuthenticationOutcome.Disabled or AuthenticationOutcome.NoSuchUser)
-            {
-                self._refused.Add(result.User?.Name ?? request.AuthenticationId);
             }
         }
 
@@ -180,29 +177,29 @@ internal sealed class CachingDirectory : DelegatingDirectory
 
     private static string LastGood(TimeSpan age, string why) => $"the last good answer, {age.TotalMinutes:0} min old, because: {why}";
 
-    private async Task<AuthenticationResult> OrLastGoodAsync(VerdictKey key, string name, Task<AuthenticationResult> asking)
+    private async Task<AuthenticationResult> OrLastGoodAsync(VerdictKey key, AuthenticationRequest request, Task<AuthenticationResult> asking)
     {
         var result = await asking;
-        if (result.Outcome != AuthenticationOutcome.TemporarilyUnavailable || result.HasAnswered || !_verdicts.TryGetLastGood(key, out var good, out var age)
-            || _refused.HasSince(age, name, good.User?.Name, good.Actor?.Name))
+        if (result.Outcome != AuthenticationOutcome.TemporarilyUnavailable || result.HasAnswered || !_verdicts.TryGetLastGood(key, out var good)
+            || _refused.Overrules(good, request))
         {
             return result;
         }
 
         _metrics.Asked("last_good");
-        return good with { Detail = LastGood(age, result.Detail) };
+        return good.Answer with { Detail = LastGood(_time.GetElapsedTime(good.At), result.Detail) };
     }
 
     private async Task<LookupResult> OrLastGoodAsync(AddressKey key, Task<LookupResult> asking)
     {
         var result = await asking;
-        if (result.Outcome != LookupOutcome.TemporarilyUnavailable || !_addresses.TryGetLastGood(key, out var good, out var age))
+        if (result.Outcome != LookupOutcome.TemporarilyUnavailable || !_addresses.TryGetLastGood(key, out var good))
         {
             return result;
         }
 
         _metrics.Asked("last_good");
-        return good with { Detail = LastGood(age, result.Detail) };
+        return good.Answer with { Detail = LastGood(_time.GetElapsedTime(good.At), result.Detail) };
     }
 }
 

@@ -23,8 +23,8 @@ public sealed class DirectoryCacheOptions
     public TimeSpan Negative { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long an expired answer is still used while the directory cannot be reached. Users then log in with the password that last worked at this node,
-    /// unless the directory last reported them as disabled or unknown. 0: never.
+    /// How long an expired answer is still used while the directory cannot be reached. Users then log in with a password that has worked at this node,
+    /// unless the directory has since refused that password or the account. 0: never.
     /// </summary>
     /// <remarks>
     /// With the default of twelve hours, mail goes on even if the directory is down for a night. Users who have not logged in recently must wait until the

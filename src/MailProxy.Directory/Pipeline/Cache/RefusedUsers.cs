@@ -1,26 +1,65 @@
 namespace MailProxy.Directory.Pipeline.Cache;
 
 /// <summary>
-/// Remembers the users that the directory recently reported as disabled or unknown. The cache may still hold successful logins of such a user, one for each
-/// password and protocol. These entries must not let the user in while the directory is down.
+/// Remembers the accounts and passwords that the directory has recently refused. The cache may still hold successful logins
+/// with them, one for each protocol and address. These entries must let nobody in. Thread-safe.
 /// </summary>
-internal sealed class RefusedUsers(DirectoryCacheOptions options, TimeProvider time)
+/// <param name="hashKey">The secret key for the hashes of passwords.</param>
+internal sealed class RefusedUsers(DirectoryCacheOptions options, byte[] hashKey, TimeProvider time)
 {
-    private readonly ConcurrentLru<string, long> _names = new(Environment.ProcessorCount, options.Entries, StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentLru<string, long> _accounts = new(Environment.ProcessorCount, options.Entries, StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentLru<VerdictKey, long> _passwords = new(options.Entries);
 
-    public void Add(string name) => _names.AddOrUpdate(name, time.GetTimestamp());
+    // The users who have an entry in _passwords. It spares the other logins a hash.
+    private readonly ConcurrentLru<string, long> _mistaken = new(Environment.ProcessorCount, options.Entries, StringComparer.OrdinalIgnoreCase);
+    private volatile bool _hasAny;
 
-    /// <summary>Returns true if the directory has refused one of these users within the given time.</summary>
-    public bool HasSince(TimeSpan age, params ReadOnlySpan<string?> names)
+    /// <summary>Call this with each answer of the directory.</summary>
+    public void Note(AuthenticationRequest request, AuthenticationResult result)
     {
-        foreach (var name in names)
+        var name = result.RefusedName ?? result.User?.Name ?? request.AuthenticationId;
+        var isOfPassword = result.Outcome is AuthenticationOutcome.WrongPassword or AuthenticationOutcome.Expired;
+        if (result.Outcome is AuthenticationOutcome.Disabled or AuthenticationOutcome.NoSuchUser)
         {
-            if (name is not null && _names.TryGet(name, out var at) && time.GetElapsedTime(at) <= age)
+            _hasAny = true;
+            _accounts.AddOrUpdate(name, time.GetTimestamp());
+        }
+        else if (isOfPassword || result.StoreFault is { MayBeWrongPassword: true })
+        {
+            // Only this password ends. Otherwise anybody's guess would take the last good answer from the user.
+            _hasAny = true;
+            _passwords.AddOrUpdate(VerdictKey.OfPassword(hashKey, name, request.Secret), time.GetTimestamp());
+            _mistaken.AddOrUpdate(name, time.GetTimestamp());
+        }
+    }
+
+    /// <summary>Returns true if the directory has refused the account or the password of a successful login since then.</summary>
+    public bool Overrules(Kept<AuthenticationResult> login, AuthenticationRequest request)
+    {
+        if (!_hasAny || login.Answer.Outcome != AuthenticationOutcome.Authenticated)
+        {
+            return false;
+        }
+
+        foreach (var name in (ReadOnlySpan<string?>)[request.AuthenticationId, login.Answer.User?.Name, login.Answer.Actor?.Name])
+        {
+            if (!string.IsNullOrEmpty(name) && IsRefusedSince(login.At, name, request.Secret))
             {
                 return true;
             }
         }
 
         return false;
+    }
+
+    private bool IsRefusedSince(long since, string name, Secret password)
+    {
+        if (_accounts.TryGet(name, out var at) && at >= since)
+        {
+            return true;
+        }
+
+        return _mistaken.TryGet(name, out at) && at >= since
+            && _passwords.TryGet(VerdictKey.OfPassword(hashKey, name, password), out at) && at >= since;
     }
 }

@@ -8,6 +8,10 @@ internal readonly record struct VerdictKey(ulong A, ulong B, ulong C, ulong D)
 {
     private const int OnStack = 512;
 
+    /// <summary>The key of a user's password, whatever the protocol and the connection are.</summary>
+    public static VerdictKey OfPassword(ReadOnlySpan<byte> hashKey, string name, Secret password) =>
+        Of(hashKey, new AuthenticationRequest(LowerCase.Of(name), "", password, "", "", null, IsEncrypted: false), default, 0);
+
     /// <param name="facts">The facts about the connection that can change the provider's answer.</param>
     public static VerdictKey Of(ReadOnlySpan<byte> hashKey, AuthenticationRequest request, DecidingFacts facts, long version)
     {

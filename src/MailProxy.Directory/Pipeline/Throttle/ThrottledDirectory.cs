@@ -77,6 +77,7 @@ internal sealed class ThrottledDirectory(
                     _guard.CameIn(attempt, result.User?.Name ?? request.AuthenticationId);
                     hasVerdict = true;
                     break;
+                case var _ when result.StoreFault is { MayBeWrongPassword: true }:
                 case AuthenticationOutcome.Disabled when result.IsSaidToAnybody:
                 case AuthenticationOutcome.WrongPassword or AuthenticationOutcome.NoSuchUser or AuthenticationOutcome.NotAuthorized:
                     _guard.Failed(attempt);

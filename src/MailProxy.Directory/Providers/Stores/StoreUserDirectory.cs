@@ -5,8 +5,12 @@ namespace MailProxy.Directory.Providers.Stores;
 internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreCheck? check, string delimiters) : IDirectoryProvider
 {
     private const string Untold = "only the user's store knows the account";
+    private const int MostSuspended = 10_000;
 
     private readonly DomainSet _domains = new(options.Domains);
+
+    // The stores' last refusal of each suspended account. A sign-in cookie has no password with which to ask again.
+    private readonly ConcurrentLru<string, AuthenticationResult> _suspended = new(MostSuspended);
 
     public string? Unreadiness => null;
 
@@ -35,6 +39,11 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
             return new(AuthenticationOutcome.NotAuthorized, Detail: $"a store can check only a password, and {request.Mechanism} sends none");
         }
 
+        if (request is { IsVouched: true, IsInspection: false } && _suspended.TryGet(name, out var refusal))
+        {
+            return refusal;
+        }
+
         // An operator's question, or the cookie of a sign-in whose password a store has accepted.
         if (request.IsVouched)
         {
@@ -52,7 +61,17 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
             return new(AuthenticationOutcome.TemporarilyUnavailable, Detail: "this command cannot log in at stores");
         }
 
-        return await check(UserOf(name), request, cancellationToken);
+        var result = await check(UserOf(name), request, cancellationToken);
+        if (result is { Outcome: AuthenticationOutcome.Disabled, IsLocked: false })
+        {
+            _suspended.AddOrUpdate(name, result);
+        }
+        else if (result.Outcome == AuthenticationOutcome.Authenticated)
+        {
+            _suspended.TryRemove(name);
+        }
+
+        return result;
     }
 
     public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken)

@@ -24,15 +24,16 @@ internal static class DirectoryLogin
         (session.HasToken, session.LoginName) = (attempt.IsToken, attempt.AuthenticationId == user ? null : attempt.AuthenticationId);
     }
 
-    /// <summary>If a store refuses a password that it has accepted before, the password was changed, and the cache is old.</summary>
+    /// <summary>If a store refuses a password or an account that it has accepted before, the cache is outdated.</summary>
     public static FailureReport Review(FailureReport report, DirectoryUser user, StoreCredential? sent, IUserDirectory directory)
     {
-        if (!user.IsOfStore || !report.IsAboutCredentials || sent?.Method != StoreLoginMethod.Password)
+        if (!user.IsOfStore || !report.RevokesLogin)
         {
             return report;
         }
 
         directory.Forget(user.Name);
-        return new FailureReport(ProxyFailure.BadCredentials, $"wrong password: {report.Detail}", null);
+        var isWrongPassword = report.IsAboutCredentials && sent?.Method == StoreLoginMethod.Password;
+        return isWrongPassword ? new FailureReport(ProxyFailure.BadCredentials, $"wrong password: {report.Detail}", null) : report;
     }
 }

@@ -79,12 +79,9 @@ internal sealed class ServerLogin(SessionServices services, string user, string?
         }
     }
 
-    // Refusals, limits and texts for the user are about the user's account, not about the server.
-    private static bool IsFault(FailureReport report) => report is
-    {
-        Failure: ProxyFailure.StoreTimeout or ProxyFailure.StoreUnreachable or ProxyFailure.StoreProtocolError or ProxyFailure.StoreTemporaryFailure,
-        UserText: null,
-    };
+    private static bool IsFault(FailureReport report) => report.Meaning?.CountsAgainstServer
+        ?? report.Failure is ProxyFailure.StoreTimeout or ProxyFailure.StoreUnreachable or ProxyFailure.StoreProtocolError
+            or ProxyFailure.StoreTemporaryFailure;
 
     // The server may still work on a login that the proxy has given up.
     private async Task ReleaseLaterAsync(EndpointLoad load)

@@ -17,13 +17,13 @@ internal sealed class UncheckedPassword(Secret password, IPendingVerdict? pendin
         // The octets are compared, because many services hand the client's password back as the one for the store.
         var isOwn = sent is { Method: StoreLoginMethod.Password }
             && CryptographicOperations.FixedTimeEquals(sent.Secret.Octets.Span, password.Octets.Span);
-        if (!report.IsAboutCredentials || !isOwn)
+        if (!report.MayBeWrongPassword || !isOwn)
         {
             return report;
         }
 
         pending?.Refused();
-        return new FailureReport(ProxyFailure.BadCredentials, $"wrong password: {report.Detail}", null);
+        return report.IsAboutCredentials ? new FailureReport(ProxyFailure.BadCredentials, $"wrong password: {report.Detail}", null) : report;
     }
 
     public void Dispose() => pending?.Dispose();

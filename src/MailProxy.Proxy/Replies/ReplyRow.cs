@@ -1,0 +1,25 @@
+using System.IO.Enumeration;
+
+namespace MailProxy.Proxy.Replies;
+
+/// <summary>A row of <see cref="ReplyTable"/>. In each of its texts, <c>|</c> separates alternatives.</summary>
+/// <param name="codes">Patterns for <see cref="StoreReply.Code"/>, with the wildcards <c>*</c> and <c>?</c>.</param>
+/// <param name="words">The reply must contain one of these, in any case. Empty: any reply.</param>
+/// <param name="greeting">The same for <see cref="StoreReply.Greeting"/>.</param>
+internal sealed class ReplyRow(ReplyStage stages, string codes, ReplyMeaning meaning, string words = "", string greeting = "")
+{
+    private readonly string[] _codes = codes.Split('|');
+    private readonly string[] _words = words.Split('|');
+    private readonly string[] _greetings = greeting.Split('|');
+
+    public ReplyMeaning Meaning => meaning;
+
+    public bool Matches(StoreReply reply) =>
+        stages.HasFlag(reply.Stage)
+        && Array.Exists(_codes, code => FileSystemName.MatchesSimpleExpression(code, reply.Code))
+        && HasAny(reply.Text, _words)
+        && HasAny(reply.Greeting, _greetings);
+
+    private static bool HasAny(string sentence, string[] phrases) =>
+        Array.Exists(phrases, phrase => sentence.Contains(phrase, StringComparison.OrdinalIgnoreCase));
+}
