@@ -9,8 +9,13 @@ public sealed record LookupResult(LookupOutcome Outcome, IReadOnlyList<Directory
     /// <summary>True if an alias or group names members who do not exist, and so get nothing.</summary>
     public bool LacksMembers { get; init; }
 
+    /// <summary>True if the provider has no list of users, and finds each address in its domains.</summary>
+    public bool IsUnlisted { get; init; }
+
     /// <summary>In a chain: the position of the provider that has found the address.</summary>
     public int Link { get; init; }
+
+    internal static LookupResult OfUnlisted(DirectoryUser user, string detail) => new(LookupOutcome.Found, [user], detail) { IsUnlisted = true };
 }
 
 public enum LookupOutcome

@@ -23,6 +23,15 @@ internal sealed record FailureReport(ProxyFailure Failure, string Reason, string
     /// <summary>What the store's refusal means, or null if the failure is no refusal by a store.</summary>
     public ReplyMeaning? Meaning { get; init; }
 
+    /// <summary>True if the proxy has logged in with its own account, certificate or token.</summary>
+    public bool HasProxysCredentials { get; init; }
+
+    /// <summary>True if no directory has said that the user may log in, so that a store's refusal contradicts nothing.</summary>
+    public bool IsUnlisted { get; init; }
+
+    /// <summary>True if the store has greeted, and then failed at a login that anybody could have sent.</summary>
+    public bool IsUnproven { get; init; }
+
     /// <summary>True if a store has got a name and a secret, and has refused them with no other reason.</summary>
     public bool IsAboutCredentials => Meaning?.Subject == ReplySubject.Credentials;
 

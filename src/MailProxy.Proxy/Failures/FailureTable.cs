@@ -46,6 +46,12 @@ internal static class FailureTable
         [MailboxElsewhere] = new(
             "[ALERT]", "[SYS/PERM]", "550 5.7.0", "550 5.7.0", "Your mailbox is not at this server. Ask your administrator which server to use.",
             LogLevel.Information, "mailbox_elsewhere"),
+        [StoreRefusedSender] = new(
+            "[CANNOT]", "[SYS/PERM]", "554 5.7.1", "554 5.7.1", "The server that holds this mailbox refuses this client or sender.",
+            LogLevel.Information, "store_refused_sender"),
+        [StoreDeferredSender] = new(
+            "[LIMIT]", "[IN-USE]", "454 4.7.1", "451 4.7.1", "The server that holds this mailbox defers this client or sender, please try again later.",
+            LogLevel.Information, "store_deferred_sender"),
         [SenderNotOwned] = new("[CANNOT]", "[AUTH]", "553 5.7.1", "553 5.7.1", "This sender address is not yours.", LogLevel.Information, "sender_not_owned"),
         [SubmissionLimited] = new(
             "[LIMIT]", "[IN-USE]", "450 4.7.1", "450 4.7.1", "Too much mail in too short a time, please try again later.", LogLevel.Information,

@@ -113,4 +113,10 @@ public enum ProxyFailure
 
     /// <summary>The user's store takes mail from the proxy, but no logins by this protocol.</summary>
     MailboxElsewhere,
+
+    /// <summary>The store's own rules refuse this client or sender, as a blocklist does.</summary>
+    StoreRefusedSender,
+
+    /// <summary>The store's own rules defer this client or sender, as greylisting does.</summary>
+    StoreDeferredSender,
 }

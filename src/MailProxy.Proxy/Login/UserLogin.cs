@@ -43,6 +43,8 @@ internal sealed class UserLogin(
 
     private MailProtocol Protocol => session.Listener.Protocol!.Value;
 
+    private bool IsPasswordUnchecked => served is null || Unchecked is not null;
+
     // The directory can specify a different user name for the login at the store.
     private string NameAtStore => User.Login?.Name ?? User.Name;
 
@@ -181,6 +183,7 @@ internal sealed class UserLogin(
             }
 
             _addresses = addresses.Value!;
+            _addresses.IsUnproven = IsPasswordUnchecked && services.Traffic?.LastLogins?.Has(User.Name, session.Client?.Address) != true;
             if (!_addresses.TryTakeTurn() && await _addresses.WaitForTurnAsync(session.Connection, HasMoved) is { } busy)
             {
                 return Fail(busy);
@@ -362,6 +365,12 @@ internal sealed class UserLogin(
             return RouteAgain();
         }
 
+        report = report with
+        {
+            HasProxysCredentials = _credential is { IsClients: false },
+            IsUnlisted = User.IsOfStore || Unchecked is not null,
+            IsUnproven = _addresses is { IsUnproven: true, IsGreeted: true },
+        };
         report = Unchecked?.Judge(report, _credential) ?? report;
         report = served is null ? report : DirectoryLogin.Review(report, User, _credential, services.Directory);
         EndStoreLogin();

@@ -44,6 +44,12 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     /// <summary>The store's last answer about this mailbox, or null.</summary>
     public SmtpReply? Said { get; private set; }
 
+    /// <summary>What <see cref="Said"/> means, or null if it is no refusal.</summary>
+    public ReplyMeaning? Meaning { get; private set; }
+
+    /// <summary>True if the sender may have made the name up: no directory lists it, and no store has accepted it.</summary>
+    public bool IsUnproven => recipient.IsUnproven && !IsAccepted;
+
     /// <summary>True when the client got the reply 250 for a recipient that leads to this mailbox.</summary>
     public bool IsAccepted => Recipients.Count > 0;
 
@@ -66,14 +72,21 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     public void AskAgain(int part)
     {
         _part = part;
-        (Reply, Transaction, Said, RefusalText) = (null, null, null, null);
+        (Reply, Transaction, Said, Meaning, RefusalText) = (null, null, null, null, null);
     }
 
-    public void NoteRefusal(LmtpConnection connection, SmtpReply reply) =>
-        (Said, RefusalText) = (reply, reply.Code < 300 ? null : $"{Node.Id} ({connection.Connection.Endpoint}) said {reply.Code} {reply.Lines[^1]}");
+    /// <summary>Notes the store's answer about this mailbox, and returns the reply for the client.</summary>
+    public RelayReply Hear(LmtpConnection connection, SmtpReply reply, ReplyStage stage)
+    {
+        var isRefusal = reply.Code is < 200 or >= 300;
+        Said = reply;
+        Meaning = isRefusal ? connection.Classify(reply, stage) : null;
+        RefusalText = isRefusal ? $"{Node.Id} ({connection.Connection.Endpoint}) said {reply.Code} {reply.Lines[^1]}" : null;
+        return RelayReply.OfStore(reply, Meaning);
+    }
 
     /// <summary>Takes the answer that an SMTP server gave once for all recipients.</summary>
-    public void Share(Delivery first) => Said = first.Said;
+    public void Share(Delivery first) => (Said, Meaning) = (first.Said, first.Meaning);
 
     /// <summary>
     /// Refuses a non-ASCII mailbox name, because the store does not offer SMTPUTF8. If only the domain is non-ASCII, the refusal is temporary: the operator can

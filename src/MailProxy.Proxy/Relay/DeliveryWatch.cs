@@ -10,22 +10,30 @@ internal sealed class DeliveryWatch(LmtpConnection connection, StoreHealthMonito
 
     private long _began = services.Time.GetTimestamp();
 
+    // A sender can make an MTA wait or hang up: by its slow DNS, its errors, or content that is hard to scan.
+    private bool IsMta => connection.Role != StoreRole.Mailboxes;
+
     /// <summary>Returns null unless the connection leads to one particular server of a store.</summary>
     public static DeliveryWatch? Of(LmtpConnection connection, RelayServices services) =>
         connection.Node.Server is not null && services.Connector.Health is { } health ? new(connection, health, services) : null;
 
     /// <summary>Records failures while the server's answer is overdue. Dispose the result when the answer has come.</summary>
-    public ITimer Await(string mailbox, string what)
+    public ITimer? Await(Delivery first, string what)
     {
         _began = services.Time.GetTimestamp();
+        if (IsMta || first.IsUnproven)
+        {
+            return null;
+        }
+
         return services.Time.CreateTimer(
-            _ => Failed(mailbox, $"no answer to {what} for {health.SilentAfter.TotalSeconds:0.#} s"), null, health.SilentAfter, Again);
+            _ => Failed(first.Mailbox, $"no answer to {what} for {health.SilentAfter.TotalSeconds:0.#} s"), null, health.SilentAfter, Again);
     }
 
     /// <summary>Call this when the server has answered RCPT. Accepted recipients prove nothing: a server without its storage accepts them too.</summary>
     public void Asked(IReadOnlyList<Delivery> deliveries)
     {
-        if (deliveries.All(static delivery => IsFault(delivery.Reply)))
+        if (deliveries.All(delivery => IsFault(delivery, delivery.Reply)))
         {
             Failed(deliveries[0]);
         }
@@ -38,7 +46,7 @@ internal sealed class DeliveryWatch(LmtpConnection connection, StoreHealthMonito
         {
             connection.Connection.Endpoint.Work.Served(services.Time.GetTimestamp());
         }
-        else if (deliveries.TrueForAll(static delivery => IsFault(delivery.Verdict)))
+        else if (deliveries.TrueForAll(delivery => IsFault(delivery, delivery.Verdict)))
         {
             Failed(deliveries[0]);
         }
@@ -52,9 +60,15 @@ internal sealed class DeliveryWatch(LmtpConnection connection, StoreHealthMonito
         }
     }
 
-    // 4.2.1 and 4.2.2 say that one mailbox is disabled or full (RFC 3463 3.3).
-    private static bool IsFault(RelayReply? reply) =>
-        reply is { IsTemporary: true } && !reply.Text.StartsWith("4.2.1 ", StringComparison.Ordinal) && !reply.Text.StartsWith("4.2.2 ", StringComparison.Ordinal);
+    private bool IsFault(Delivery delivery, RelayReply? reply)
+    {
+        if (reply is not { IsTemporary: true } || delivery.IsUnproven)
+        {
+            return false;
+        }
+
+        return (delivery.Meaning ?? connection.FaultReport?.Meaning)?.CountsAgainstServer ?? !IsMta;
+    }
 
     private void Failed(Delivery delivery) => Failed(delivery.Mailbox, connection.FaultReport?.Reason ?? delivery.RefusalText ?? "a temporary failure");
 }

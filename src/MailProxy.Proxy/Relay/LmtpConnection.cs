@@ -24,6 +24,8 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
 
     public ProtocolConnection Wire { get; } = new(connection.Connection);
 
+    public required StoreRole Role { get; set; }
+
     /// <summary>The extensions that the store offers, or null if it was not asked yet.</summary>
     public SmtpExtensions? Offers { get; set; }
 
@@ -124,16 +126,21 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
     /// Marks the connection as broken because the store refused a command before the message was complete. A 55x reply is about the message, so the client also
     /// gets a permanent refusal. A 50x reply means that the store did not understand the proxy, so the client gets a temporary refusal.
     /// </summary>
-    public void Break(SmtpReply? reply, string command)
+    public void Break(SmtpReply? reply, ReplyStage stage, string command)
     {
-        if (Fault is null)
+        if (reply is null || _isCutOff)
         {
-            Break(
-                reply is { Code: >= 400 and < 500 } ? ProxyFailure.StoreTemporaryFailure : ProxyFailure.StoreProtocolError,
-                $"{command}: {(reply is null ? "no valid answer" : $"{reply.Code} {reply.Lines[^1]}")}");
-            Fault = reply is { Code: >= 400 and < 500 or >= 550 } ? RelayReply.OfStore(reply) : Fault;
+            Break(ProxyFailure.StoreProtocolError, $"{command}: no valid answer");
+        }
+        else if (Fault is null)
+        {
+            var meaning = Classify(reply, stage);
+            FaultReport = MailRefusal.ReportOf(reply, meaning, command) with { Store = node.Id, Address = connection.Endpoint.ToString() };
+            Fault = reply.Code is >= 400 and < 500 or >= 550 ? RelayReply.OfStore(reply, meaning) : RelayReply.Of(FaultReport.Failure);
         }
     }
+
+    public ReplyMeaning Classify(SmtpReply refusal, ReplyStage stage) => ReplyTable.Classify(StoreReply.Of(stage, refusal) with { Role = Role });
 
     /// <summary>Sends RSET. Returns false unless the store confirms it within a second.</summary>
     public async ValueTask<bool> ResetAsync()

@@ -83,7 +83,8 @@ internal sealed class MailTrail(SessionContext session, RelayServices services)
         services.Metrics.Settled(session.Listener.Name, fate);
         if (services.Traffic is { } traffic)
         {
-            MailFaults.Count(traffic, new(fate, recipient, delivery, fault, store, detail, session.User, transaction.HasMessage), now);
+            var end = new MailEnd(fate, recipient, delivery, fault, store, detail, session.User, transaction.HasMessage);
+            MailFaults.Count(traffic, end with { ClientAddress = session.Client?.Address }, now);
         }
 
         // Only a stranger's flood is left out: guessed addresses, and probes that send no message.

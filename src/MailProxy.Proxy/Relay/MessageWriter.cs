@@ -56,7 +56,7 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
         _mayWrite = reply is { Code: 354 };
         if (!_mayWrite)
         {
-            connection.Break(reply, "DATA");
+            connection.Break(reply, ReplyStage.Content, "DATA");
         }
     }
 
@@ -135,7 +135,7 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
         _unanswered--;
         if (reply is not { Code: >= 200 and < 300 })
         {
-            connection.Break(reply, "BDAT");
+            connection.Break(reply, ReplyStage.Content, "BDAT");
             _unanswered = 0;
         }
     }

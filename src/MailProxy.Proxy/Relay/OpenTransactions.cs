@@ -39,7 +39,9 @@ internal sealed class OpenTransactions(RelayEnvelope envelope, SessionContext se
             }
             else if (present.Fault is not null)
             {
-                (failed ??= [])[delivery.TransactionKey] = present.FaultReport with { Failure = ProxyFailure.StoreTemporaryFailure };
+                var report = present.FaultReport;
+                var isOfSender = report.Meaning?.Subject == ReplySubject.Sender;
+                (failed ??= [])[delivery.TransactionKey] = isOfSender ? report : report with { Failure = ProxyFailure.StoreTemporaryFailure };
             }
         }
 

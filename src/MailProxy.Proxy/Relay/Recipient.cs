@@ -22,6 +22,9 @@ internal sealed class Recipient(string address)
     /// <summary>True if the store has denied an address that the directory finds only because it takes every name.</summary>
     public bool IsGuessable { get; set; }
 
+    /// <summary>True if the directory leaves it to the store who exists, and the store has not served this user yet.</summary>
+    public bool IsUnproven { get; set; }
+
     /// <summary>Why the directory's answer is not believed, or null.</summary>
     public FailureReport? Doubt { get; set; }
 

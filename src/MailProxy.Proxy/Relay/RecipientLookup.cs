@@ -36,6 +36,7 @@ internal static class RecipientLookup
             }
 
             recipient.IsKnown = true;
+            recipient.IsUnproven = found is { IsUnlisted: true, Users: [var named] } && !StoreAnswers.HasServed(named.Mailbox ?? named.Name, services);
             services.KnownUsers.Found(address, found.Users is [var owner] ? owner.Name : address);
             if (found is { LacksMembers: true } or { Users.Count: > 1 })
             {

@@ -40,7 +40,8 @@ internal sealed record RelayReply(int Code, string Text)
     /// Turns a store's reply into the reply to the client. A refusal keeps the store's text if it is about the mailbox (status x.2.x), e.g. about a full
     /// mailbox. Any other text is replaced, because it could reveal internal details of this installation.
     /// </summary>
-    public static RelayReply OfStore(SmtpReply reply)
+    /// <param name="meaning">Null if the reply is no refusal.</param>
+    public static RelayReply OfStore(SmtpReply reply, ReplyMeaning? meaning)
     {
         var text = reply.Lines[^1];
         if (reply.Code is >= 200 and < 300)
@@ -53,6 +54,11 @@ internal sealed record RelayReply(int Code, string Text)
         if (text.StartsWith(Referral, StringComparison.Ordinal))
         {
             return Of(ProxyFailure.UserHeld);
+        }
+
+        if (meaning is { Subject: ReplySubject.Sender })
+        {
+            return Of(MailRefusal.FailureOf(reply, meaning));
         }
 
         var hasStatus = reply.Code is >= 400 and < 600 && text.Length > 6 && text[1] == '.' && text[3] == '.';

@@ -13,7 +13,7 @@ internal static class StoreAnswers
     public static async ValueTask ReviewAsync(Recipient recipient, SessionContext session, RelayServices services, CancellationToken stop)
     {
         if (recipient.State == RecipientState.Undecided
-            && recipient.Deliveries.Find(static delivery => SaysNoSuchUser(delivery, isAtRcpt: true)) is { } denied)
+            && recipient.Deliveries.Find(SaysNoSuchUser) is { } denied)
         {
             if (await PutOffAsync(denied, recipient, session, services, stop) is { } reply)
             {
@@ -46,7 +46,7 @@ internal static class StoreAnswers
                 }
 
                 if (delivery is { Outcome: DeliveryOutcome.Refused, Recipients: [var recipient, ..] }
-                    && SaysNoSuchUser(delivery, isAtRcpt: false)
+                    && SaysNoSuchUser(delivery)
                     && await PutOffAsync(delivery, recipient, session, services, stop) is { } reply)
                 {
                     delivery.Settle(reply, DeliveryOutcome.NotStored);
@@ -55,23 +55,12 @@ internal static class StoreAnswers
         }
     }
 
-    // RFC 3463 3.2: 5.1.0 to 5.1.2 and 5.1.6 are about the recipient's address. Exchange says 5.1.10. Without a status,
-    // RFC 5321 4.2.3 has three codes for it, which after a message may be about its content.
-    private static bool SaysNoSuchUser(Delivery delivery, bool isAtRcpt)
-    {
-        if (delivery is not { IsSmarthost: false, Said: { Code: >= 500 } said })
-        {
-            return false;
-        }
+    /// <summary>True if a store has taken mail or a login for this mailbox.</summary>
+    public static bool HasServed(string mailbox, RelayServices services) =>
+        services.KnownUsers.HasDelivered(mailbox) || services.Traffic?.LastLogins?.Of(mailbox) is [_, ..];
 
-        var status = said.Lines[^1].Split(' ')[0];
-        if (status is [_, '.', _, '.', ..])
-        {
-            return status is "5.1.0" or "5.1.1" or "5.1.2" or "5.1.6" or "5.1.10";
-        }
-
-        return isAtRcpt && said.Code is 550 or 551 or 553;
-    }
+    private static bool SaysNoSuchUser(Delivery delivery) =>
+        delivery is { IsSmarthost: false, Meaning: { Subject: ReplySubject.Recipient, IsLasting: true } };
 
     // Returns null if the directory takes every name, and so leaves it to the store who exists.
     private static async ValueTask<RelayReply?> PutOffAsync(
@@ -86,7 +75,7 @@ internal static class StoreAnswers
             && user.Name.StartsWith(Nobody, StringComparison.Ordinal) && madeUp.Link == recipient.Found!.Link;
         if (takesEveryName)
         {
-            recipient.IsKnown = services.KnownUsers.HasDelivered(delivery.Mailbox) || services.Traffic?.LastLogins?.Of(delivery.Mailbox) is [_, ..];
+            recipient.IsKnown = HasServed(delivery.Mailbox, services);
             recipient.IsGuessable = true;
             return null;
         }

@@ -100,7 +100,12 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
                 return connected.As<StoreTransaction>();
             }
 
-            var connection = new LmtpConnection(node, connected.Value) { Trust = trust, OpenedAt = services.Time.GetTimestamp() };
+            var connection = new LmtpConnection(node, connected.Value)
+            {
+                Trust = trust,
+                OpenedAt = services.Time.GetTimestamp(),
+                Role = hop.IsLmtp ? StoreRole.Mailboxes : StoreRole.UntoldMta,
+            };
             var opened = await BeginAsync(connection, hop, attempts.GreetingLimit, attempts, deadline);
             if (!hop.Connector.Judge(attempts, connected.Value.Endpoint, opened))
             {

@@ -79,7 +79,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
         }
 
         var watch = deliveries.Count > 0 && Fault is null ? Watch : null;
-        using var overdue = watch?.Await(deliveries[0].Mailbox, "RCPT");
+        using var overdue = watch?.Await(deliveries[0], "RCPT");
         var isPipelined = _offers.Has("PIPELINING");
         if (!_isMailSent && deliveries.Count > 0 && !isPipelined)
         {
@@ -170,7 +170,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     public async ValueTask ReadVerdictsAsync(CancellationToken cancellationToken)
     {
         var watch = Recipients.Count > 0 ? Watch : null;
-        using var overdue = watch?.Await(Recipients[0].Mailbox, "a message");
+        using var overdue = watch?.Await(Recipients[0], "a message");
         var began = time.GetTimestamp();
         await Writer.ReadRepliesAsync(cancellationToken);
         RelayReply? verdict = null;
@@ -181,8 +181,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
                 if (await connection.ReadReplyAsync("the message", cancellationToken) is { } reply)
                 {
                     _forVerdict = verdict is null ? time.GetElapsedTime(began) : _forVerdict;
-                    verdict = RelayReply.OfStore(reply);
-                    delivery.NoteRefusal(connection, reply);
+                    verdict = delivery.Hear(connection, reply, ReplyStage.Content);
                 }
                 else
                 {
@@ -326,7 +325,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
         }
 
         WasStale = connection.WasUsed && reply is null or { Code: 421 } && connection.FaultReport?.Failure != ProxyFailure.StoreTimeout;
-        connection.Break(reply, "MAIL");
+        connection.Break(reply, ReplyStage.MailFrom, "MAIL");
         return false;
     }
 
@@ -340,11 +339,15 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
         }
 
         _forRecipient = TimeSpan.FromTicks(Math.Max(_forRecipient.Ticks, time.GetElapsedTime(began).Ticks));
-        delivery.Reply = RelayReply.OfStore(reply);
-        delivery.NoteRefusal(connection, reply);
+        delivery.Reply = delivery.Hear(connection, reply, ReplyStage.RcptTo);
         if (delivery.Reply.IsPositive)
         {
             Recipients.Add(delivery);
+        }
+        else if (reply.Code == 421)
+        {
+            // RFC 5321 3.8: the store closes the connection now, so this is the answer for all its recipients.
+            connection.Break(reply, ReplyStage.RcptTo, "RCPT");
         }
         else if (reply.Code == 550 && UserReferral.OfSmtp(reply.Lines[^1]) is { } referral)
         {

@@ -6,7 +6,8 @@ namespace MailProxy.Proxy.Replies;
 /// <param name="codes">Patterns for <see cref="StoreReply.Code"/>, with the wildcards <c>*</c> and <c>?</c>.</param>
 /// <param name="words">The reply must contain one of these, in any case. Empty: any reply.</param>
 /// <param name="greeting">The same for <see cref="StoreReply.Greeting"/>.</param>
-internal sealed class ReplyRow(ReplyStage stages, string codes, ReplyMeaning meaning, string words = "", string greeting = "")
+internal sealed class ReplyRow(
+    ReplyStage stages, string codes, ReplyMeaning meaning, string words = "", string greeting = "", StoreRole at = StoreRole.Any)
 {
     private readonly string[] _codes = codes.Split('|');
     private readonly string[] _words = words.Split('|');
@@ -16,6 +17,7 @@ internal sealed class ReplyRow(ReplyStage stages, string codes, ReplyMeaning mea
 
     public bool Matches(StoreReply reply) =>
         stages.HasFlag(reply.Stage)
+        && at.HasFlag(reply.Role)
         && Array.Exists(_codes, code => FileSystemName.MatchesSimpleExpression(code, reply.Code))
         && HasAny(reply.Text, _words)
         && HasAny(reply.Greeting, _greetings);

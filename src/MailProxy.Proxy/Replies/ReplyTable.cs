@@ -1,4 +1,6 @@
+using System.Text.RegularExpressions;
 using static MailProxy.Proxy.Replies.ReplyStage;
+using static MailProxy.Proxy.Replies.StoreRole;
 
 namespace MailProxy.Proxy.Replies;
 
@@ -6,10 +8,16 @@ namespace MailProxy.Proxy.Replies;
 /// Classifies the stores' refusals. The client's reply, the cache, the brute-force limits, health and <c>status</c> all
 /// follow from the result. The first row that matches decides. Each row names the servers that give its reply.
 /// </summary>
-internal static class ReplyTable
+internal static partial class ReplyTable
 {
     private const string Dovecot = "Dovecot|XCLIENT";
+    private const string AboutClient =
+        "Client host|Helo command|sender IP address|blocked using|too many connections|too much mail|too many recipients from";
 
+    private static readonly ReplyMeaning Sender = new(ReplySubject.Sender, IsLasting: true);
+    private static readonly ReplyMeaning Recipient = new(ReplySubject.Recipient, IsLasting: true);
+    private static readonly ReplyMeaning Message = new(ReplySubject.Message, IsLasting: true);
+    private static readonly ReplyMeaning Policy = new(ReplySubject.Policy, IsLasting: true);
     private static readonly ReplyMeaning Credentials = new(ReplySubject.Credentials, IsLasting: true);
     private static readonly ReplyMeaning Account = new(ReplySubject.Account, IsLasting: true);
     private static readonly ReplyMeaning Expired = Account with { Failure = ProxyFailure.CredentialsExpired };
@@ -51,7 +59,69 @@ internal static class ReplyTable
         // RFC 3501 6.2.3: NO means "user name or password rejected". Cyrus and Courier add no code.
         new(AnyLogin & ~Pop3Name, "NO|NO AUTHENTICATIONFAILED|-ERR|-ERR AUTH|535*", Credentials),
         new(AnyLogin, "*", Proxy),
+
+        // Postfix and Exim report a refused client or sender only at RCPT. Unless they were told, the client is the proxy.
+        new(AnyMail, "*", Proxy, AboutClient, at: UntoldMta),
+        new(AnyMail, "*", Sender, AboutClient, at: ToldMta),
+        new(AnyMail & ~Content, "*", Sender, "Sender address|sender verif|greylist|graylist|too many errors|SPF", at: Mta),
+
+        // RFC 3463 3.2, and RFC 7372 3 for SPF, DKIM and reverse DNS.
+        new(AnyMail, "* ?.1.7|* ?.1.8|* ?.7.2?", Sender),
+
+        // Postfix, Exim and Exchange do not take this domain, or XCLIENT, or mail without TLS or a login.
+        new(RcptTo, "*", Proxy, "Relay access denied|relay not permitted|Unable to relay"),
+        new(Identity, "*", Proxy, "insufficient authorization|not from trusted IP"),
+        new(AnyMail, "530*", Proxy),
+
+        // RFC 3463 3.3 to 3.7. x.5.3 is for too many recipients. Dovecot's 4.2.0 may be a full disk.
+        new(AnyMail, "* ?.2.3|* ?.3.4|* ?.5.3|* ?.6.*|* 5.4.6", Message),
+        new(MailFrom, "552", Message),
+        new(RcptTo | Content, "* 4.2.0", Server, at: Mailboxes),
+
+        // A Sieve script's "reject" is 5.2.0 at Dovecot, and 5.7.1 at Cyrus. An MTA's content filter says 5.7.1 or nothing.
+        new(Content, "* 5.2.0|* 5.7.1", Message),
+        new(Content, "550|554|* 5.7.*", Message, at: Mta),
+        new(RcptTo | Content, "* ?.2.*|552", Account),
+        new(RcptTo, "4*", Account, "Too many concurrent deliveries for user"),
+
+        // RFC 3463 3.2. Exchange says 5.1.10, and Exchange Online 5.4.1.
+        new(RcptTo | Content, "* ?.1.0|* ?.1.1|* ?.1.2|* ?.1.6|* ?.1.10", Recipient),
+        new(RcptTo, "550 5.4.1", Recipient),
+
+        // Postfix: an address that it cannot parse, and check_recipient_access.
+        new(RcptTo, "* ?.1.*", Account),
+        new(RcptTo, "5*", Account, "Recipient address rejected: Access denied"),
+
+        // RFC 5321 4.2.3 has three codes for an unknown user. Exim sends no status, and says 550 for each of its rules.
+        new(RcptTo, "550|551|553", Recipient, at: Mailboxes),
+        new(RcptTo, "550|551|553", Policy, "sender|listed|black|block|spam|HELO|reverse"),
+        new(RcptTo, "550|551|553", Recipient, "unrouteable|unknown|user|mailbox|recipient|account|address|not found|not exist"),
+
+        // Postfix without a table or a policy service. An odd address, or a sender's slow DNS, can cause the same.
+        new(AnyMail, "* 4.3.1|* 4.3.2", Server),
+        new(AnyMail, "* 4.3.*", Server with { MayBeProvoked = true }, at: Mta),
+        new(Identity | MailFrom, "55*|* 4.7.*", Sender, at: Mta),
+        new(AnyMail, "*", Policy, at: Mta),
+
+        // Dovecot and Cyrus, for a sender's address that they cannot parse.
+        new(MailFrom, "501*|553*", Policy),
+        new(AnyMail, "*", Server),
     ];
 
-    public static ReplyMeaning Classify(StoreReply reply) => Rows.First(row => row.Matches(reply)).Meaning;
+    public static ReplyMeaning Classify(StoreReply reply)
+    {
+        if (!AnyMail.HasFlag(reply.Stage))
+        {
+            return Find(reply);
+        }
+
+        // Replies repeat the client's addresses, whose words must decide nothing. In SMTP the code says what lasts.
+        var meaning = Find(reply with { Text = Addresses().Replace(reply.Text, "") });
+        return meaning with { IsLasting = reply.Code.StartsWith('5') };
+    }
+
+    private static ReplyMeaning Find(StoreReply reply) => Rows.First(row => row.Matches(reply)).Meaning;
+
+    [GeneratedRegex("""<("([^"\\]|\\.)*")?[^<>]*>|(?<!\S)[^\s@]*@\S*""")]
+    private static partial Regex Addresses();
 }

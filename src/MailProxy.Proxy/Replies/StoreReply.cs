@@ -9,6 +9,8 @@ internal readonly record struct StoreReply(ReplyStage Stage, string Code, string
     /// <summary>What the server has said of itself, or an empty text.</summary>
     public string Greeting { get; init; } = "";
 
+    public StoreRole Role { get; init; } = StoreRole.Mailboxes;
+
     /// <param name="code">Null or empty if the reply has none.</param>
     public static StoreReply Of(ReplyStage stage, string status, string? code, string text) =>
         new(stage, $"{status} {code?.Split(' ')[0]}".TrimEnd().ToUpperInvariant(), text);
@@ -40,4 +42,29 @@ internal enum ReplyStage
     /// <summary>POP3's USER, or AUTH without a response: the store has got no secret yet.</summary>
     Pop3Name = 16,
     AnyLogin = ImapLogin | Pop3Login | SieveLogin | SmtpLogin | Pop3Name,
+
+    /// <summary>XCLIENT, or the greeting and EHLO of a store that has been told the client's address.</summary>
+    Identity = 32,
+    MailFrom = 64,
+    RcptTo = 128,
+
+    /// <summary>DATA, BDAT, or the end of the message.</summary>
+    Content = 256,
+    AnyMail = Identity | MailFrom | RcptTo | Content,
+}
+
+/// <summary>What kind of server has answered.</summary>
+[Flags]
+internal enum StoreRole
+{
+    /// <summary>An LMTP server, or one for logins. It has no rules about senders.</summary>
+    Mailboxes = 1,
+
+    /// <summary>An SMTP server that takes the proxy for the client.</summary>
+    UntoldMta = 2,
+
+    /// <summary>An SMTP server that knows the client's address.</summary>
+    ToldMta = 4,
+    Mta = UntoldMta | ToldMta,
+    Any = Mailboxes | Mta,
 }

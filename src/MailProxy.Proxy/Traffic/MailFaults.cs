@@ -28,56 +28,87 @@ internal static class MailFaults
         {
             tally.UnknownUsers.Add(now, end.Fault!.Reason, delivery?.Mailbox, isUserSuspect: true);
         }
-        else if (end is { Fault: null, HasMessage: false, Delivery: { IsSmarthost: true, Said.Code: >= 500 } } && IsServersFault(end))
+        else if (isForRelay)
         {
-            tally.Mail.AddOfRecipient(now, end.Detail, end.Submitter, end.Recipient.Address);
+            CountAtRelay(tally, end, now);
         }
-        else if (IsServersFault(end) && tally != traffic.Other)
+        else if (tally != traffic.Other)
         {
-            var user = isForRelay ? end.Submitter : delivery?.Mailbox;
-            tally.Mail.Add(now, end.Detail, user, isUserSuspect: end.Fault is null && IsUserSuspect(end));
-        }
-        else if (end is { Fate: MailFate.Refused, Recipient: { IsGuessable: true, IsKnown: true } })
-        {
-            tally.Deny(now, end.Detail, end.Recipient.Address);
-        }
-        else if (IsStoresBounce(end))
-        {
-            tally.Bounces.Add(now, end.Detail, delivery!.Mailbox, isUserSuspect: true);
+            CountAtStore(tally, end, now);
         }
     }
 
-    // A full mailbox, a user on hold and an unknown address are no faults of the server.
-    private static bool IsServersFault(MailEnd end)
+    // Only our own users write through a relay, so its refusals of senders and messages count too.
+    private static void CountAtRelay(StoreTally tally, MailEnd end, DateTimeOffset now)
     {
-        if (end.Fault is { Failure: var failure })
+        if (end.Fault is { } fault)
         {
-            return FailureTable.Of(failure).IsTemporary
-                && failure is not (ProxyFailure.UserHeld or ProxyFailure.DirectoryUnavailable or ProxyFailure.DirectoryLostUsers);
+            if (IsOutage(fault.Failure) || fault.Meaning is not null)
+            {
+                tally.Mail.Add(now, end.Detail, end.Submitter);
+            }
         }
-
-        return end.Delivery?.Said is { Code: >= 400 } said && (said.Code < 500 || end.Delivery.IsSmarthost) && !IsAboutMailbox(said);
+        else if (end.Delivery is { Meaning: { } meaning, Said: { } said } && !IsAboutAddress(said))
+        {
+            if (meaning.IsLasting && !end.HasMessage)
+            {
+                tally.Mail.AddOfRecipient(now, end.Detail, end.Submitter, end.Recipient.Address);
+            }
+            else
+            {
+                tally.Mail.Add(now, end.Detail, end.Submitter, isUserSuspect: meaning.IsLasting || MayBeOneMailbox(said));
+            }
+        }
     }
 
-    // A script's "reject" has the status 5.2.0 at Dovecot, and 5.7.1 elsewhere. It is the user's will.
-    private static bool IsStoresBounce(MailEnd end)
+    private static void CountAtStore(StoreTally tally, MailEnd end, DateTimeOffset now)
     {
-        if (end is not { Fate: MailFate.Refused, Recipient.IsGuessable: false, Delivery: { IsFull: false, Said: { Code: >= 500 } said } })
+        var mailbox = end.Delivery?.Mailbox ?? end.Recipient.Address;
+        var meaning = end.Fault is null ? end.Delivery?.Meaning : end.Fault.Meaning;
+        var watch = end.Fate == MailFate.Refused ? tally.Bounces : tally.Mail;
+        var isUnproven = end.Delivery?.IsUnproven == true;
+        switch (meaning?.Subject)
         {
-            return false;
-        }
+            case null when end.Fault is { } fault && IsOutage(fault.Failure):
+                // A sender can make an MTA wait or hang up.
+                var mayBeClient = end.Delivery is { Node.HasQueue: true, Transaction: not null };
+                tally.Mail.Add(now, end.Detail, mayBeClient ? end.Client : mailbox, isUserSuspect: mayBeClient);
+                break;
+            case ReplySubject.Server or ReplySubject.Proxy when isUnproven:
+                watch.Add(now, end.Detail, end.Client, isUserSuspect: true);
+                break;
+            case ReplySubject.Server or ReplySubject.Proxy:
+                watch.Add(now, end.Detail, mailbox, isUserSuspect: meaning.IsLasting || MayBeOneMailbox(end.Delivery?.Said));
+                break;
+            case ReplySubject.Recipient when end is { Fate: MailFate.Refused, Recipient: { IsGuessable: true, IsKnown: true } }:
+                tally.Deny(now, end.Detail, end.Recipient.Address);
+                break;
+            case ReplySubject.Account when end is { Fate: MailFate.Refused, Delivery.IsFull: false } && !isUnproven:
+                if (tally.RefusedMailboxes.AddAndAreMany(now, mailbox))
+                {
+                    tally.Bounces.Add(now, end.Detail, mailbox, isUserSuspect: true);
+                }
 
-        var status = said.Lines[^1].Split(' ')[0];
-        var isAboutMessage = status is "5.2.3" or "5.3.4" or ['5', '.', '6', '.', ..] || (end.HasMessage && status is "5.2.0" or "5.7.1");
-        return !isAboutMessage;
+                break;
+            case ReplySubject.Policy when !isUnproven:
+                if (tally.RefusesEverybody(now, mailbox, end.Client))
+                {
+                    watch.Add(now, end.Detail, mailbox, isUserSuspect: true);
+                }
+
+                break;
+        }
     }
 
-    // RFC 3463: x.1.x is about the address, and x.2.x about the mailbox. But x.2.0 says nothing.
-    private static bool IsAboutMailbox(SmtpReply said) => said.Lines[^1] is [_, '.', '1', '.', ..] or [_, '.', '2', '.', not '0', ..];
+    // A user on hold and a directory's trouble are no faults of the server.
+    private static bool IsOutage(ProxyFailure failure) => FailureTable.Of(failure).IsTemporary
+        && failure is not (ProxyFailure.UserHeld or ProxyFailure.DirectoryUnavailable or ProxyFailure.DirectoryLostUsers);
 
-    // Dovecot answers 4.2.0 for one broken mailbox, and for a full disk. A relay refuses one user's spam, and everything if it is set up wrongly.
-    private static bool IsUserSuspect(MailEnd end) =>
-        end.Delivery?.Said is { Lines: [.., [_, '.', '2', ..]] } || (end.Delivery?.Said is { Code: >= 500 } && end.HasMessage);
+    // RFC 3463: x.1.x is about an address, and x.2.x about the mailbox. But x.2.0 says nothing.
+    private static bool IsAboutAddress(SmtpReply said) => said.Lines[^1] is [_, '.', '1', '.', ..] or [_, '.', '2', '.', not '0', ..];
+
+    // Dovecot answers 4.2.0 for one broken mailbox, and for a full disk.
+    private static bool MayBeOneMailbox(SmtpReply? said) => said is { Lines: [.., [_, '.', '2', ..]] };
 }
 
 /// <summary>What became of one delivery.</summary>
@@ -85,4 +116,9 @@ internal static class MailFaults
 /// <param name="Submitter">The user who logged in to send the message, or null.</param>
 /// <param name="HasMessage">False if it ended at RCPT.</param>
 internal readonly record struct MailEnd(
-    MailFate Fate, Recipient Recipient, Delivery? Delivery, FailureReport? Fault, string Store, string Detail, string? Submitter, bool HasMessage);
+    MailFate Fate, Recipient Recipient, Delivery? Delivery, FailureReport? Fault, string Store, string Detail, string? Submitter, bool HasMessage)
+{
+    public IPAddress? ClientAddress { get; init; }
+
+    public string Client => ClientAddress?.ToString() ?? "";
+}

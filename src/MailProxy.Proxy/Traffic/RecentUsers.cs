@@ -6,6 +6,9 @@ public sealed class RecentUsers
     // The greatest value of Watch:LostUsers.
     private const int Most = 100;
 
+    // Each site has a few suspended accounts, whose clients try again all day.
+    private const int Many = 5;
+
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(15);
 
     private readonly Lock _gate = new();
@@ -19,6 +22,13 @@ public sealed class RecentUsers
         {
             return _users.Values.Count(last => now - last <= Window);
         }
+    }
+
+    /// <summary>Adds a user. Returns true if there are too many for each to have a reason of their own.</summary>
+    internal bool AddAndAreMany(DateTimeOffset now, string user)
+    {
+        Add(now, user);
+        return Count(now) >= Many;
     }
 
     internal void Add(DateTimeOffset now, string user)

@@ -33,7 +33,7 @@ public sealed class RegularUsers(LastLogins logins, TimeProvider time)
     internal void Refused(string name, IPAddress? client, string reason)
     {
         var (user, address) = (name.ToLowerInvariant(), client?.ToString());
-        if (!logins.Of(user).Any(login => login.Client == address))
+        if (!logins.Has(user, client))
         {
             return;
         }

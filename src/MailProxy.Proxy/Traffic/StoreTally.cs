@@ -13,6 +13,7 @@ public sealed class StoreTally
     private long _deferred;
     private long _rejected;
     private long _bounced;
+    private volatile PolicyRun? _policyRun;
 
     public FaultWatch Logins { get; } = new();
 
@@ -35,6 +36,12 @@ public sealed class StoreTally
     /// <summary>Mail that the store refuses for good, although the mailbox is there and has room.</summary>
     public FaultWatch Bounces { get; } = new();
 
+    /// <summary>The directory's users whose login the store refuses, for a reason that may be their own.</summary>
+    internal RecentUsers RefusedAccounts { get; } = new();
+
+    /// <summary>The same for their mail.</summary>
+    internal RecentUsers RefusedMailboxes { get; } = new();
+
     public TrafficCounts Read() =>
         new(_served, _refused, _failed, TimeSpan.FromTicks(_loginTicks).TotalSeconds, _delivered, _deferred, _rejected) { Bounced = _bounced };
 
@@ -56,8 +63,18 @@ public sealed class StoreTally
         RecentlyDenied.Add(now, user);
     }
 
+    /// <summary>Notes a refusal by an unknown rule. Returns true if many clients and users have got one since the store last took mail.</summary>
+    internal bool RefusesEverybody(DateTimeOffset now, string mailbox, string client)
+    {
+        var run = _policyRun ??= new(new(), new());
+        var hasManyUsers = run.Users.AddAndAreMany(now, mailbox);
+        var hasManyClients = run.Clients.AddAndAreMany(now, client);
+        return hasManyUsers && hasManyClients;
+    }
+
     internal void TakeMail()
     {
+        _policyRun = null;
         Mail.Good();
         UnknownUsers.Good();
         DeniedUsers.Good();
@@ -71,4 +88,6 @@ public sealed class StoreTally
         MailFate.Refused => Interlocked.Increment(ref _rejected),
         _ => 0,
     };
+
+    private sealed record PolicyRun(RecentUsers Users, RecentUsers Clients);
 }

@@ -87,9 +87,35 @@ public sealed class TrafficTally(TimeProvider time) : IDirectoryWatch
             case ProxyFailure.NoRoute:
                 Other.Logins.Add(time.GetUtcNow(), report.Reason, name);
                 break;
-            case not ProxyFailure.UserHeld when isTemporary && report.Store is not null:
-                tally.Logins.Add(time.GetUtcNow(), report.Reason, name);
-                break;
+        }
+
+        var isOutage = isTemporary && report.Failure is not (ProxyFailure.UserHeld or ProxyFailure.NoRoute);
+        if (report.Store is not null && (isOutage || report.RevokesLogin))
+        {
+            CountAtStore(tally, report, name, client);
+        }
+    }
+
+    private void CountAtStore(StoreTally tally, FailureReport report, string name, IPAddress? client)
+    {
+        var now = time.GetUtcNow();
+        var isOfUser = report.Meaning?.Subject == ReplySubject.Account || (report.IsAboutCredentials && !report.HasProxysCredentials);
+        if (isOfUser)
+        {
+            if (!report.IsUnlisted && tally.RefusedAccounts.AddAndAreMany(now, name))
+            {
+                tally.Logins.Add(now, report.Reason, name, isUserSuspect: true);
+            }
+        }
+        else if (report.IsUnproven)
+        {
+            tally.Logins.Add(now, report.Reason, client?.ToString() ?? "", isUserSuspect: true);
+        }
+        else
+        {
+            // A store refuses a master login for a barred user in the same words as a wrong master password.
+            var mayBeUser = report.IsAboutCredentials && tally.Read().Served > 0;
+            tally.Logins.Add(now, report.Reason, name, isUserSuspect: mayBeUser);
         }
     }
 }

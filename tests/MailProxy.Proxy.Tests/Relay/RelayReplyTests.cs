@@ -12,7 +12,7 @@ public sealed class RelayReplyTests
     [InlineData(550, "5.1.1 No such user in /var/mail.", 554, "5.0.0 ")]
     public void A_refusal_is_passed_on_if_it_is_about_the_mailbox(int code, string text, int expected, string status)
     {
-        var reply = RelayReply.OfStore(new SmtpReply(code, [text]));
+        var reply = RelayReply.OfStore(new SmtpReply(code, [text]), meaning: null);
         Assert.Equal(expected, reply.Code);
         Assert.StartsWith(status, reply.Text, StringComparison.Ordinal);
     }
@@ -20,7 +20,7 @@ public sealed class RelayReplyTests
     [Fact]
     public void A_referral_becomes_a_temporary_failure_and_does_not_show_its_address()
     {
-        var reply = RelayReply.OfStore(new SmtpReply(550, ["5.2.900 <alice@example.org@store-2.inside:24>"]));
+        var reply = RelayReply.OfStore(new SmtpReply(550, ["5.2.900 <alice@example.org@store-2.inside:24>"]), meaning: null);
         Assert.True(reply.IsTemporary);
         Assert.DoesNotContain("inside", reply.Text, StringComparison.Ordinal);
     }

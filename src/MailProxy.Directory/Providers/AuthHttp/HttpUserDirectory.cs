@@ -80,7 +80,7 @@ public sealed class HttpUserDirectory : IDirectoryProvider
 
         if (_options.LookUp == HttpLookUp.None)
         {
-            return new LookupResult(LookupOutcome.Found, [UserOf(_domains.UserOf(address, _delimiters))], "the address was not looked up: the store decides");
+            return LookupResult.OfUnlisted(UserOf(_domains.UserOf(address, _delimiters)), "the address was not looked up: the store decides");
         }
 
         var (answer, url) = await AskAsync(address, RequestHeaders.OfLookUp(_domains.AsKnown(address)), cancellationToken);

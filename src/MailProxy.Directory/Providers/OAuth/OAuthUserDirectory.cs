@@ -56,7 +56,7 @@ public sealed class OAuthUserDirectory : IDirectoryProvider
     {
         ArgumentNullException.ThrowIfNull(address);
         return ValueTask.FromResult(_domains.HasDomainOf(address)
-            ? new LookupResult(LookupOutcome.Found, [UserOf(_domains.UserOf(address, _delimiters), null)], "the address was not looked up: the store decides")
+            ? LookupResult.OfUnlisted(UserOf(_domains.UserOf(address, _delimiters), null), "the address was not looked up: the store decides")
             : new LookupResult(LookupOutcome.NotOurDomain, [], "the domain is not one of the provider's"));
     }
 

@@ -85,7 +85,7 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
         var name = _domains.UserOf(whole, delimiters);
         return ValueTask.FromResult(AddressName.Parse(name, null) is null
             ? new LookupResult(LookupOutcome.NoSuchUser, [], "no user can have this name")
-            : new LookupResult(LookupOutcome.Found, [UserOf(name) with { Mailbox = WithDetail(name, whole) }], Untold));
+            : LookupResult.OfUnlisted(UserOf(name) with { Mailbox = WithDetail(name, whole) }, Untold));
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

@@ -34,6 +34,12 @@ internal sealed class ConnectAttempts(
 
     public string Key => key;
 
+    /// <summary>
+    /// True if anybody could have sent this attempt. Stores delay their answers to brute force, and odd names break their
+    /// queries, so nothing after the greeting counts against the server.
+    /// </summary>
+    public bool IsUnproven { get; set; }
+
     public SessionDeadline Deadline => deadline;
 
     /// <summary>The address that the session is trying, or null before the first attempt.</summary>
@@ -165,7 +171,7 @@ internal sealed class ConnectAttempts(
 
     public void Unanswered(string reason)
     {
-        if (!_isUnanswered && !IsBusy && Endpoint is { } endpoint)
+        if (!_isUnanswered && !IsUnproven && !IsBusy && Endpoint is { } endpoint)
         {
             _isUnanswered = true;
             health?.Unanswered(node, port.Service, endpoint, key, reason);

@@ -49,7 +49,7 @@ internal sealed class ServerLogin(SessionServices services, string user, string?
         {
             var reason = $"no answer to a login for {health.SilentAfter.TotalSeconds:0.#} s";
             attempts.Unanswered(reason);
-            Failed(attempts.Endpoint!, reason);
+            Failed(attempts, reason);
         }
 
         attempts.WatchServer(services.Time.GetTimestamp());
@@ -75,7 +75,7 @@ internal sealed class ServerLogin(SessionServices services, string user, string?
         }
         else if (attempts.IsGreeted && answer.Report is { } report && IsFault(report) && !IsServedElsewhere)
         {
-            Failed(attempts.Endpoint!, report.Reason);
+            Failed(attempts, report.Reason);
         }
     }
 
@@ -90,9 +90,9 @@ internal sealed class ServerLogin(SessionServices services, string user, string?
         load.Release();
     }
 
-    private void Failed(EndpointHealth endpoint, string reason)
+    private void Failed(ConnectAttempts attempts, string reason)
     {
-        if (services.Connector.Health?.NotServed(endpoint, user, reason, _greetedAt) == true)
+        if (!attempts.IsUnproven && services.Connector.Health?.NotServed(attempts.Endpoint!, user, reason, _greetedAt) == true)
         {
             Suspect();
         }

@@ -12,6 +12,9 @@ internal sealed class StoreCredential : IDisposable
 
     public Secret Secret { get; }
 
+    /// <summary>True if the secret is the password or token that the client has sent.</summary>
+    public bool IsClients { get; private init; }
+
     /// <summary>The proxy's account at the store, for <see cref="StoreLoginMethod.Master"/>.</summary>
     public MasterAccount? Master { get; private init; }
 
@@ -23,7 +26,7 @@ internal sealed class StoreCredential : IDisposable
             return Refused($"{node.Id} has the login 'common', so it does not know its users' passwords: use another directory provider for them");
         }
 
-        return new StoreCredential(StoreLoginMethod.Password, attempt.Secret, null);
+        return new StoreCredential(StoreLoginMethod.Password, attempt.Secret, null) { IsClients = true };
     }
 
     /// <summary>
@@ -102,8 +105,8 @@ internal sealed class StoreCredential : IDisposable
         }
 
         // Never send a client's token as a password, because a store may log or save passwords.
-        return attempt.IsToken ? new StoreCredential(StoreLoginMethod.Bearer, attempt.Secret, null)
-            : method == StoreLoginMethod.Password ? new StoreCredential(method, attempt.Secret, null)
+        return attempt.IsToken ? new StoreCredential(StoreLoginMethod.Bearer, attempt.Secret, null) { IsClients = true }
+            : method == StoreLoginMethod.Password ? new StoreCredential(method, attempt.Secret, null) { IsClients = true }
             : Refused($"{node.Id} asks for login 'bearer', but the client came by {attempt.Mechanism} with a password: offer OAUTHBEARER and XOAUTH2 only, or use another login for this store");
     }
 

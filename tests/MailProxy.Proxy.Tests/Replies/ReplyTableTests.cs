@@ -1,0 +1,85 @@
+using MailProxy.Protocols.Smtp;
+using MailProxy.Proxy.Replies;
+using Xunit;
+
+namespace MailProxy.Proxy.Tests.Replies;
+
+public sealed class ReplyTableTests
+{
+    [Theory]
+    [InlineData("ImapLogin", "NO AUTHENTICATIONFAILED", "Authentication failed.", "Credentials", true)]
+    [InlineData("ImapLogin", "NO", "Login failed: authentication failure", "Credentials", true)]
+    [InlineData("ImapLogin", "NO", "Login failed: generic failure", "Server", false)]
+    [InlineData("ImapLogin", "NO", "Too many open connections (2 of 2 for alice)", "Account", false)]
+    [InlineData("ImapLogin", "NO", "User is authenticated but not connected.", "Server", false)]
+    [InlineData("ImapLogin", "NO UNAVAILABLE", "Maximum number of connections from user+IP exceeded", "Account", false)]
+    [InlineData("ImapLogin", "NO UNAVAILABLE", "Temporary authentication failure.", "Server", false)]
+    [InlineData("ImapLogin", "NO CONTACTADMIN", "Suspended", "Account", true)]
+    [InlineData("ImapLogin", "NO AUTHORIZATIONFAILED", "Authorization failed", "Proxy", true)]
+    [InlineData("Pop3Login", "-ERR", "Temporary problem, please try again later", "Server", false)]
+    [InlineData("Pop3Login", "-ERR", "your account is having maintenance", "Account", false)]
+    [InlineData("Pop3Login", "-ERR AUTH", "Invalid login", "Credentials", true)]
+    [InlineData("Pop3Login", "-ERR AUTH", "Authentication failed.", "Credentials", true, "Dovecot ready.")]
+    [InlineData("Pop3Login", "-ERR AUTH", "Suspended", "Account", true, "XCLIENT Hello")]
+    [InlineData("Pop3Name", "-ERR AUTH", "Start TLS", "Proxy", true)]
+    [InlineData("SieveLogin", "NO", "Suspended", "Account", true, "Dovecot Pigeonhole")]
+    [InlineData("SmtpLogin", "525 5.7.13", "Suspended", "Account", true)]
+    [InlineData("SmtpLogin", "454 4.7.0", "Temporary authentication failure", "Server", false)]
+    public void A_refused_login_is_classified(string stage, string code, string text, string subject, bool lasts, string greeting = "")
+    {
+        var meaning = ReplyTable.Classify(new(Enum.Parse<ReplyStage>(stage), code, text) { Greeting = greeting });
+
+        Assert.Equal((subject, lasts), (meaning.Subject.ToString(), meaning.IsLasting));
+    }
+
+    [Theory]
+    [InlineData("ToldMta", "RcptTo", "550 5.1.0 <a@b>: Sender address rejected: User unknown in local recipient table", "Sender")]
+    [InlineData("ToldMta", "RcptTo", "450 4.1.8 <a@b>: Sender address rejected: Domain not found", "Sender")]
+    [InlineData("ToldMta", "RcptTo", "450 4.2.0 <a@b>: Recipient address rejected: Greylisted", "Sender")]
+    [InlineData("ToldMta", "RcptTo", "554 5.7.1 <unknown[192.0.2.1]>: Client host rejected: Access denied", "Sender")]
+    [InlineData("UntoldMta", "RcptTo", "554 5.7.1 <unknown[192.0.2.1]>: Client host rejected: Access denied", "Proxy")]
+    [InlineData("ToldMta", "RcptTo", "454 4.7.1 <a@b>: Relay access denied", "Proxy")]
+    [InlineData("ToldMta", "RcptTo", "550 5.1.1 <spf@b>: Recipient address rejected: User unknown", "Recipient")]
+    [InlineData("UntoldMta", "RcptTo", "554 5.7.1 <\"> Client host\"@b>: Sender address rejected: Access denied", "Sender")]
+    [InlineData("UntoldMta", "RcptTo", "550 5.4.1 Recipient address rejected: Access denied.", "Recipient")]
+    [InlineData("UntoldMta", "RcptTo", "550 Verification failed for <a@b>|Unrouteable address|Sender verify failed", "Sender")]
+    [InlineData("UntoldMta", "RcptTo", "550 Unrouteable address", "Recipient")]
+    [InlineData("UntoldMta", "RcptTo", "550 Administrative prohibition", "Policy")]
+    [InlineData("UntoldMta", "RcptTo", "451 Temporary local problem - please try later", "Policy")]
+    [InlineData("UntoldMta", "RcptTo", "451 4.3.0 <a@b>: Temporary lookup failure", "Server")]
+    [InlineData("UntoldMta", "MailFrom", "452 4.3.1 Insufficient system storage", "Server", true)]
+    [InlineData("UntoldMta", "Content", "550 This message looks like spam", "Message")]
+    [InlineData("Mailboxes", "MailFrom", "501 5.5.4 Invalid FROM: Invalid character in localpart", "Policy")]
+    [InlineData("Mailboxes", "RcptTo", "550 No", "Recipient")]
+    [InlineData("Mailboxes", "RcptTo", "451 4.3.0 <a@b> Too many concurrent deliveries for user", "Account")]
+    [InlineData("Mailboxes", "Content", "452 4.2.2 <a@b> Quota exceeded", "Account")]
+    [InlineData("Mailboxes", "Content", "451 4.2.0 <a@b> Internal error occurred.", "Server", true)]
+    public void Refused_mail_is_classified(string role, string stage, string line, string subject, bool countsAgainstServer = false)
+    {
+        var reply = StoreReply.Of(Enum.Parse<ReplyStage>(stage), new SmtpReply(int.Parse(line[..3]), line[4..].Split('|')));
+
+        var meaning = ReplyTable.Classify(reply with { Role = Enum.Parse<StoreRole>(role) });
+
+        Assert.Equal((subject, line[0] == '5', countsAgainstServer), (meaning.Subject.ToString(), meaning.IsLasting, meaning.CountsAgainstServer));
+    }
+
+    [Fact]
+    public void Each_reply_has_a_row_and_no_address_in_it_changes_which()
+    {
+        var random = new Random(1);
+        string[] phrases = ["Client host", "Sender address", "Relay access denied", "greylist", "user", "SPF", "> ", "<", "\\\"", ""];
+        ReplyStage[] stages = [ReplyStage.Identity, ReplyStage.MailFrom, ReplyStage.RcptTo, ReplyStage.Content];
+        for (var round = 0; round < 5_000; round++)
+        {
+            var code = random.Next(400, 560);
+            var status = random.Next(3) == 0 ? "" : $"{code / 100}.{random.Next(8)}.{random.Next(11)} ";
+            var stage = stages[random.Next(stages.Length)];
+            var role = (StoreRole)(1 << random.Next(3));
+            var reason = phrases[random.Next(6)];
+            ReplyMeaning With(string local) =>
+                ReplyTable.Classify(StoreReply.Of(stage, new SmtpReply(code, [$"{status}<{local}@example.net>: {reason}"])) with { Role = role });
+
+            Assert.Equal(With("a"), With($"\"{string.Concat(random.GetItems(phrases, 3))}\""));
+        }
+    }
+}
