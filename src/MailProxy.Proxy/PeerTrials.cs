@@ -10,8 +10,10 @@ public sealed class PeerTrials(ProxySettings settings, IMailTransport transport,
         ? new FixedRelays("smarthost", addresses, settings.Relay.SmarthostTls).Node : null;
 
     /// <summary>Returns null if the store greets, and has a certificate that the proxy accepts.</summary>
-    public Task<ProbeProblem?> TryStoreAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken stop) =>
-        TryAsync(new(transport, settings.StoreTls, settings.HostName, settings.Stores), store, service, endpoint, stop);
+    /// <param name="hidden">Is called if the port works, but cannot learn the clients' addresses.</param>
+    public Task<ProbeProblem?> TryStoreAsync(
+        StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken stop, Action<HiddenClients>? hidden = null) =>
+        TryAsync(new(transport, settings.StoreTls, settings.HostName, settings.Stores) { ClientsAreHidden = hidden }, store, service, endpoint, stop);
 
     /// <summary>The same for a relay, at which the proxy also logs in if it has an account.</summary>
     public Task<ProbeProblem?> TryRelayAsync(StoreNode relays, StoreService service, EndpointHealth endpoint, CancellationToken stop)

@@ -29,7 +29,7 @@ internal sealed record FailureReport(ProxyFailure Failure, string Reason, string
     /// <summary>True if no directory has said that the user may log in, so that a store's refusal contradicts nothing.</summary>
     public bool IsUnlisted { get; init; }
 
-    /// <summary>True if the store has greeted, and then failed at a login that anybody could have sent.</summary>
+    /// <summary>True if the store has failed at an attempt that anybody could have sent, and may have caused to fail.</summary>
     public bool IsUnproven { get; init; }
 
     /// <summary>True if a store has got a name and a secret, and has refused them with no other reason.</summary>

@@ -32,8 +32,7 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
             }
         }
 
-        var isEncrypted = store.Connection.Tls() is { IsEncrypted: true };
-        var identify = tellClientAddress && isEncrypted && capabilities.Has("ID");
+        var identify = tellClientAddress && capabilities.Has("ID") && StoreXclient.IsPrivate(store.Connection);
         if (identify)
         {
             WriteId(store, leg);

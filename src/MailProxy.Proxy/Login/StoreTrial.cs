@@ -66,6 +66,7 @@ internal sealed class StoreTrial(LoginServices services, IRouter router, ulong s
             session.SpeaksFor(null, forwarded);
         }
 
+        session.NoteHello((request.Facts as SessionContext)?.Helo ?? "");
         return session;
     }
 

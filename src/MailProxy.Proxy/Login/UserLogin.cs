@@ -294,7 +294,11 @@ internal sealed class UserLogin(
 
     private StoreLeg LegTo(StoreConnection store) => new(
         _addresses!.Node, NameAtStore, _credential!.Method, _credential.Master, _credential.Secret, store.UpgradeWith, session.Number, session.Client,
-        session.Local, session.TimeToLive - _referrals, services.Settings.HostName, _addresses);
+        session.Local, session.TimeToLive - _referrals, services.Settings.HostName, _addresses)
+    {
+        Smtp = Protocol == MailProtocol.Submission ? new(session, services.ClientNames) : null,
+        IsClientTold = _addresses.Node.ProxyHeader != StoreProxyHeader.None && services.Settings.Stores.TellClientAddress,
+    };
 
     // Returns false if the user has moved.
     private bool TryRegister(ServedConnection client)

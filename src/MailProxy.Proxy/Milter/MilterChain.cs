@@ -72,9 +72,10 @@ internal sealed class MilterChain : IAsyncDisposable
     {
         _envelope = envelope;
         var refusal = default(RelayReply);
-        if (_services.Settings.Milter.ClientNames && _session.Client is { } client)
+        if (_services.Settings.Milter.ClientNames && _session.Client is not null)
         {
-            _facts = _facts with { ClientHost = _session.ClientHost ??= await _services.ClientNames.FindAsync(client.Address) };
+            var name = await new SmtpClientFacts(_session, _services.ClientNames).FindNameAsync();
+            _facts = _facts with { ClientHost = name.Verified };
         }
 
         foreach (var server in _servers)

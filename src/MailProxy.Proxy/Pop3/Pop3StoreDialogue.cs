@@ -33,9 +33,10 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
             return Outcome<StoreWelcome>.Failed(failure);
         }
 
-        var isEncrypted = store.Connection.Tls() is { IsEncrypted: true };
-        var isToIdentify = tellClientAddress && isEncrypted && leg.Client is not null;
-        var isGreetingOffer = greeting.Code.Equals("XCLIENT", StringComparison.OrdinalIgnoreCase);
+        // Without TLS, only Dovecot trusts a proxy, and says so in its greeting. That spares other stores a CAPA.
+        var isGreetingOffer = OffersXclient(greeting);
+        var mayTell = isGreetingOffer ? StoreXclient.IsPrivate(store.Connection) : store.Connection.Tls() is { IsEncrypted: true };
+        var isToIdentify = tellClientAddress && mayTell && leg.Client is not null;
 
         // CAPA costs a round trip, so it is sent only when the proxy needs the answer.
         var pipelining = leg is { Method: StoreLoginMethod.Password, Attempts.Endpoint: { } endpoint } ? Pop3Pipelining.Of(endpoint) : null;
@@ -81,6 +82,7 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
             return Fault(greeting, "greeting").Report;
         }
 
+        leg.OffersXclient = OffersXclient(greeting);
         return leg.UpgradeWith is null ? null : await StartTlsAsync(store, leg.UpgradeWith, cancellationToken);
     }
 
@@ -177,6 +179,8 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
             ? (Outcome<StoreWelcome>?)null
             : Fault(reply, "XCLIENT");
     }
+
+    private static bool OffersXclient(Pop3Reply greeting) => greeting.Code.Equals("XCLIENT", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsOffered(List<string> offers, string capability, string? parameter = null) =>
         offers.Exists(offer => offer.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var name, .. var parameters]

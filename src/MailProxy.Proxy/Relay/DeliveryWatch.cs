@@ -11,7 +11,7 @@ internal sealed class DeliveryWatch(LmtpConnection connection, StoreHealthMonito
     private long _began = services.Time.GetTimestamp();
 
     // A sender can make an MTA wait or hang up: by its slow DNS, its errors, or content that is hard to scan.
-    private bool IsMta => connection.Role != StoreRole.Mailboxes;
+    private bool IsMta => !connection.IsLmtp;
 
     /// <summary>Returns null unless the connection leads to one particular server of a store.</summary>
     public static DeliveryWatch? Of(LmtpConnection connection, RelayServices services) =>

@@ -24,7 +24,19 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
 
     public ProtocolConnection Wire { get; } = new(connection.Connection);
 
-    public required StoreRole Role { get; set; }
+    public required bool IsLmtp { get; init; }
+
+    public bool KnowsClient { get; private set; }
+
+    /// <summary>True if the store has been told a login. Dovecot cannot be made to forget one, so the connection is not kept.</summary>
+    public bool KnowsLogin { get; private set; }
+
+    public StoreRole Role => (IsLmtp, KnowsClient) switch
+    {
+        (true, _) => StoreRole.Mailboxes,
+        (_, true) => StoreRole.ToldMta,
+        _ => StoreRole.UntoldMta,
+    };
 
     /// <summary>The extensions that the store offers, or null if it was not asked yet.</summary>
     public SmtpExtensions? Offers { get; set; }
@@ -138,6 +150,14 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
             FaultReport = MailRefusal.ReportOf(reply, meaning, command) with { Store = node.Id, Address = connection.Endpoint.ToString() };
             Fault = reply.Code is >= 400 and < 500 or >= 550 ? RelayReply.OfStore(reply, meaning) : RelayReply.Of(FaultReport.Failure);
         }
+    }
+
+    /// <summary>Call this when the dialogue before MAIL has ended.</summary>
+    public void NoteIdentity(StoreLeg leg)
+    {
+        KnowsClient = leg.IsClientTold;
+        KnowsLogin = leg is { IsClientTold: true, TellLogin: not null }
+            && Offers?.Parameters("XCLIENT")?.Contains("LOGIN", StringComparer.OrdinalIgnoreCase) == true;
     }
 
     public ReplyMeaning Classify(SmtpReply refusal, ReplyStage stage) => ReplyTable.Classify(StoreReply.Of(stage, refusal) with { Role = Role });

@@ -149,7 +149,7 @@ internal sealed class RelayDialogue(
 
         await ResetAsync();
         _policy = _policy with { IsPlain = command.Verb == "HELO" };
-        _helo = session.Forwarded is { Helo: { Length: > 0 } told } ? HelloName.Of(told) : name;
+        _helo = session.NoteHello(name);
         return CountJunk(
             command.Verb == "HELO"
                 ? $"250 {settings.HostName}\r\n"

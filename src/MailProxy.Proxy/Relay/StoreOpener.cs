@@ -89,11 +89,14 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
 
     private async ValueTask<Outcome<StoreTransaction>> TryAddressesAsync(StoreNode node, NextHop hop, ConnectAttempts attempts, SessionDeadline deadline)
     {
+        // An MTA's rules may keep one client waiting.
+        attempts.IsUnproven = hop is { IsStore: true, IsLmtp: false };
+        var isToldByHeader = IsToldByHeader(node, hop);
         while (true)
         {
             // Read before the handshake, so that a change during it counts.
             var trust = services.Settings.StoreTls.Version;
-            var connected = await hop.Connector.ConnectAsync(attempts, session.Connection, toldOf: null);
+            var connected = await hop.Connector.ConnectAsync(attempts, session.Connection, isToldByHeader ? session : null);
             if (!connected.IsDone)
             {
                 services.Routing.ServerFailed(node);
@@ -104,9 +107,19 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             {
                 Trust = trust,
                 OpenedAt = services.Time.GetTimestamp(),
-                Role = hop.IsLmtp ? StoreRole.Mailboxes : StoreRole.UntoldMta,
+                IsLmtp = hop.IsLmtp,
             };
-            var opened = await BeginAsync(connection, hop, attempts.GreetingLimit, attempts, deadline);
+
+            // An MTA looks the client up in the DNS before it greets.
+            var timeout = isToldByHeader ? services.Settings.Limits.StoreLogin : attempts.GreetingLimit;
+            var opened = await BeginAsync(connection, hop, timeout, attempts, deadline);
+            if (opened.Report is { } report && connection.Role == StoreRole.ToldMta && MayBeOfClient(report))
+            {
+                // The probe speaks for no client, so it finds a server that is really down.
+                services.Routing.ServerFailed(node);
+                return Outcome<StoreTransaction>.Failed(report with { IsUnproven = true });
+            }
+
             if (!hop.Connector.Judge(attempts, connected.Value.Endpoint, opened))
             {
                 if (!opened.IsDone && opened.Failure is not (ProxyFailure.StoreLacksUtf8 or ProxyFailure.StoreLacksBinary))
@@ -123,6 +136,13 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         }
     }
 
+    // A PROXY header cannot name a login, without which an MTA would apply its blocklists to our own user.
+    private bool IsToldByHeader(StoreNode node, NextHop hop) =>
+        hop is { IsStore: true, IsLmtp: false, TellsClient: true } && node.ProxyHeader != StoreProxyHeader.None && session.User is null;
+
+    private static bool MayBeOfClient(FailureReport report) =>
+        report.Failure != ProxyFailure.StoreTlsFailed && report.Meaning is not { CountsAgainstServer: true };
+
     private async ValueTask<Outcome<StoreTransaction>> BeginAsync(
         LmtpConnection connection, NextHop hop, TimeSpan patience, ConnectAttempts? attempts, SessionDeadline deadline)
     {
@@ -135,7 +155,9 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             node, hop.Account?.User ?? "", hop.Account is null ? StoreLoginMethod.External : StoreLoginMethod.Password, null, hop.Account?.Password ?? nothing,
             connection.Connection.UpgradeWith, session.Number, session.Client, session.Local, session.TimeToLive, services.Settings.HostName, attempts)
         {
-            TellLogin = hop is { IsStore: false, TellsClient: true } ? session.User : null,
+            TellLogin = hop.TellsClient ? session.User : null,
+            Smtp = hop.IsStore ? new(session, services.ClientNames) : null,
+            IsClientTold = IsToldByHeader(node, hop),
         };
         var opened = default(Outcome<StoreTransaction>);
         try
@@ -153,6 +175,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         }
         finally
         {
+            connection.NoteIdentity(leg);
             if (!opened.IsDone)
             {
                 await connection.CutAsync();
@@ -163,7 +186,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
     }
 
     // Prepares a connection for MAIL. On a new connection, the proxy reads the greeting. It then sends LHLO or EHLO, and AUTH to a smarthost. On a
-    // reused connection, it only sends XCLIENT with the new client's IP address.
+    // reused connection, it only sends XCLIENT for the new client.
     private async ValueTask<Outcome<StoreTransaction>> HelloAsync(LmtpConnection connection, StoreLeg leg, NextHop hop, CancellationToken cancellationToken)
     {
         var hello = hop.IsLmtp ? "LHLO" : "EHLO";
@@ -174,6 +197,11 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         if (!opened.IsDone)
         {
             return opened.As<StoreTransaction>();
+        }
+
+        if (connection.KnowsClient && !leg.IsClientTold)
+        {
+            return Outcome<StoreTransaction>.Failed(ProxyFailure.StoreProtocolError, "the kept connection has another client's address");
         }
 
         var offers = connection.Offers = opened.Value;
@@ -241,7 +269,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
 /// <param name="Account">
 /// The account with which the proxy logs in at the smarthost (AUTH). Null if the server knows the proxy by its certificate or IP address.
 /// </param>
-/// <param name="TellsClient">True if XCLIENT tells the server the client's address. Smarthosts also learn the user's name.</param>
+/// <param name="TellsClient">True if XCLIENT tells the server the client's address and the user's name.</param>
 internal readonly record struct NextHop(StoreConnector Connector, bool IsLmtp, MasterAccount? Account, bool TellsClient)
 {
     public bool IsStore { get; init; }

@@ -252,7 +252,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
         {
             await connection.CutAsync();
         }
-        else if (!isLmtp || !pool.TryKeep(connection))
+        else if (!isLmtp || connection.KnowsLogin || !pool.TryKeep(connection))
         {
             await connection.QuitAsync();
         }

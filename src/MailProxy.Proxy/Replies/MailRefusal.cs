@@ -4,10 +4,10 @@ namespace MailProxy.Proxy.Replies;
 internal static class MailRefusal
 {
     /// <param name="command">What the store has answered, for the log.</param>
-    public static FailureReport ReportOf(SmtpReply reply, ReplyMeaning meaning, string command) =>
+    public static FailureReport ReportOf(SmtpReply reply, ReplyMeaning? meaning, string command) =>
         new(FailureOf(reply, meaning), $"{command}: {reply.Code} {reply.Lines[^1]}", null) { Meaning = meaning };
 
-    public static ProxyFailure FailureOf(SmtpReply reply, ReplyMeaning meaning) => meaning switch
+    public static ProxyFailure FailureOf(SmtpReply reply, ReplyMeaning? meaning) => meaning switch
     {
         { Subject: ReplySubject.Sender, IsLasting: true } => ProxyFailure.StoreRefusedSender,
         { Subject: ReplySubject.Sender } => ProxyFailure.StoreDeferredSender,

@@ -24,7 +24,6 @@ internal sealed record RelayServices : SessionServices
         PartialDeliveries = before?.PartialDeliveries ?? new(Time);
         Senders = before?.Senders ?? new(Time);
         Strangers = before?.Strangers ?? new(NullLogger.Instance, Time);
-        ClientNames = before?.ClientNames ?? new DnsClientNames(Time);
     }
 
     public SmarthostConnector? Smarthost { get; }
@@ -48,8 +47,6 @@ internal sealed record RelayServices : SessionServices
 
     /// <summary>Limits the fates that are told of a flood. <see cref="SessionServices.Refusals"/> logs how many are left out.</summary>
     public RefusalPace Strangers { get; }
-
-    public IClientNames ClientNames { get; }
 
     public IMilterDialer MilterDialer { get; } = new SocketMilterDialer();
 }

@@ -44,8 +44,11 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     /// </summary>
     public IPEndPoint? Client { get; private set; } = Unmapped(connection.RemoteEndPoint);
 
-    /// <summary>The client's verified host name, for milters. Null before the lookup. Empty if the client has no verified name.</summary>
-    public string? ClientHost { get; set; }
+    /// <summary>The client's host name, for milters and MTAs. Null before the lookup.</summary>
+    public ClientName? ClientName { get; set; }
+
+    /// <summary>The client's name in its last EHLO, HELO or LHLO, or an empty text.</summary>
+    public string Helo { get; private set; } = "";
 
     public IPEndPoint? Local => Forwarded?.Local ?? Unmapped(connection.LocalEndPoint);
 
@@ -153,7 +156,11 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
         forwarded = forwarded with { Local = Unmapped(forwarded.Local) };
         Forwarded = Forwarded?.With(forwarded) ?? forwarded with { Peer = Client };
         Client = Unmapped(client) ?? Client;
+        ClientName = null;
     }
+
+    /// <summary>Sets <see cref="Helo"/>, and returns it. What a trusted proxy has said of its client comes first.</summary>
+    public string NoteHello(string name) => Helo = Forwarded is { Helo: { Length: > 0 } told } ? HelloName.Of(told) : name;
 
     /// <summary>Records what a PROXY header says about the client.</summary>
     public void SpeaksFor(ForwardedConnection forwarded)

@@ -36,6 +36,8 @@ internal record SessionServices(
 
     public required KnownUsers KnownUsers { get; init; }
 
+    public IClientNames ClientNames { get; } = new DnsClientNames(Time);
+
     public UnknownAddresses UnknownAddresses { get; } = new();
 
     public required BounceGuard Bounces { get; init; }

@@ -26,9 +26,10 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
 
         extensions.Learn(leg.Node.Id, offers.Of("SIEVE"), offers.Of("NOTIFY"));
 
-        // XCLIENT is sent only on connections that use STARTTLS. With implicit TLS, Dovecot 2.3 sometimes does not read the command after XCLIENT until more
+        // XCLIENT is not sent with implicit TLS, where Dovecot 2.3 sometimes does not read the command after XCLIENT until more
         // data arrives. In a test without this proxy, up to a quarter of the logins with implicit TLS hung. None of the logins with STARTTLS hung.
-        if (offers.Has("XCLIENT") && tellClientAddress && leg is { Client: not null, UpgradeWith: not null }
+        if (offers.Has("XCLIENT") && tellClientAddress && leg is { Client: not null, Node.Tls: not StoreTlsMode.Implicit }
+            && StoreXclient.IsPrivate(store.Connection)
             && await IdentifyAsync(store, leg, offers, cancellationToken) is { } refused)
         {
             return refused;
@@ -42,8 +43,12 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
     /// <summary>
     /// Opens a connection for a health probe: reads the store's greeting and starts TLS, but does not log in. Returns the problem, or null if there is none.
     /// </summary>
-    public static async ValueTask<FailureReport?> OpenAsync(ProtocolConnection store, StoreLeg leg, CancellationToken cancellationToken) =>
-        (await BeginAsync(store, leg, cancellationToken)).Failure;
+    public static async ValueTask<FailureReport?> OpenAsync(ProtocolConnection store, StoreLeg leg, CancellationToken cancellationToken)
+    {
+        var (offers, failure) = await BeginAsync(store, leg, cancellationToken);
+        leg.OffersXclient = offers?.Has("XCLIENT");
+        return failure;
+    }
 
     private static async ValueTask<(SieveCapabilities? Offers, FailureReport? Failure)> BeginAsync(
         ProtocolConnection store, StoreLeg leg, CancellationToken cancellationToken)

@@ -16,13 +16,13 @@ internal static class SmtpStoreOpening
     {
         if (greeting is not { Code: 220 })
         {
-            return Fault(greeting, "greeting");
+            return Fault(greeting, "greeting", leg, hello);
         }
 
         leg.Attempts?.Greeted();
 
-        await SayHelloAsync(store, hello, leg.HostName, cancellationToken);
-        var offered = OffersOf((await ReadAsync(store, cancellationToken)).Value, hello);
+        await SayHelloAsync(store, hello, leg, cancellationToken);
+        var offered = OffersOf((await ReadAsync(store, cancellationToken)).Value, leg, hello);
         if (!offered.IsDone || leg.UpgradeWith is null)
         {
             return offered.IsDone ? await IdentifyAsync(store, leg, hello, offered.Value, tellClientAddress, cancellationToken) : offered;
@@ -46,8 +46,8 @@ internal static class SmtpStoreOpening
             return Outcome<SmtpExtensions>.Failed(failure);
         }
 
-        await SayHelloAsync(store, hello, leg.HostName, cancellationToken);
-        offered = OffersOf((await ReadAsync(store, cancellationToken)).Value, hello);
+        await SayHelloAsync(store, hello, leg, cancellationToken);
+        offered = OffersOf((await ReadAsync(store, cancellationToken)).Value, leg, hello);
         return offered.IsDone ? await IdentifyAsync(store, leg, hello, offered.Value, tellClientAddress, cancellationToken) : offered;
     }
 
@@ -55,43 +55,77 @@ internal static class SmtpStoreOpening
     public static ValueTask<WireRead<SmtpStoreReply>> ReadAsync(ProtocolConnection store, CancellationToken cancellationToken) =>
         store.ReadAsync(Replies.Parser, cancellationToken);
 
-    private static ValueTask<bool> SayHelloAsync(ProtocolConnection store, string hello, string hostName, CancellationToken cancellationToken) =>
-        store.Write(hello).Write(" "u8).Write(hostName).SendAsync("\r\n", cancellationToken);
+    // Postfix and Exim judge the name of the last EHLO, whatever XCLIENT has said.
+    private static ValueTask<bool> SayHelloAsync(ProtocolConnection store, string hello, StoreLeg leg, CancellationToken cancellationToken)
+    {
+        var name = SpeaksForClient(leg, hello) && leg.Smtp!.Helo.Length > 0 ? leg.Smtp.Helo : leg.HostName;
+        return store.Write(hello).Write(" "u8).Write(name).SendAsync("\r\n", cancellationToken);
+    }
 
-    private static Outcome<SmtpExtensions> OffersOf(SmtpStoreReply? read, string hello) =>
-        read is { Reply.Code: 250 } ? read.Extensions : Fault(read?.Reply, hello);
+    private static bool IsStoresMta(StoreLeg leg, string hello) => leg.Smtp is not null && hello == "EHLO";
+
+    private static bool SpeaksForClient(StoreLeg leg, string hello) => leg.IsClientTold && IsStoresMta(leg, hello);
+
+    private static Outcome<SmtpExtensions> OffersOf(SmtpStoreReply? read, StoreLeg leg, string hello) =>
+        read is { Reply.Code: 250 } ? read.Extensions : Fault(read?.Reply, hello, leg, hello);
 
     /// <summary>
-    /// Tells the store the client's IP address with XCLIENT. This happens only over TLS, and only if <paramref name="tellClientAddress"/> is true and the store
-    /// offers XCLIENT. After XCLIENT the session begins again: the store sends another greeting, and needs EHLO or LHLO again.
+    /// Tells the store who the client is, if it offers XCLIENT on a private connection. The session then begins again:
+    /// the store sends another greeting, and needs EHLO or LHLO again.
     /// </summary>
-    public static ValueTask<Outcome<SmtpExtensions>> IdentifyAsync(
-        ProtocolConnection store, StoreLeg leg, string hello, SmtpExtensions offered, bool tellClientAddress, CancellationToken cancellationToken) =>
-        tellClientAddress && leg.Client is not null && store.Connection.Tls() is { IsEncrypted: true }
-        && offered.Parameters("XCLIENT") is { } names && StoreXclient.OfSmtp(leg, names) is { Length: > 0 } said
-            ? IdentifyAsync(store, leg, hello, said, cancellationToken)
-            : new(offered);
-
-    private static async ValueTask<Outcome<SmtpExtensions>> IdentifyAsync(
-        ProtocolConnection store, StoreLeg leg, string hello, string said, CancellationToken cancellationToken)
+    public static async ValueTask<Outcome<SmtpExtensions>> IdentifyAsync(
+        ProtocolConnection store, StoreLeg leg, string hello, SmtpExtensions offered, bool tellClientAddress, CancellationToken cancellationToken)
     {
+        if (!tellClientAddress || leg.Client is null || offered.Parameters("XCLIENT") is not { } names || !StoreXclient.IsPrivate(store.Connection))
+        {
+            return offered;
+        }
+
+        // With a user's home address but without the login, an MTA would apply its blocklists to our own user.
+        var isMta = IsStoresMta(leg, hello);
+        if (isMta && leg.TellLogin is not null && !names.Contains("LOGIN", StringComparer.OrdinalIgnoreCase))
+        {
+            return offered;
+        }
+
+        ClientName? name = null;
+        if (isMta && names.Contains("NAME", StringComparer.OrdinalIgnoreCase))
+        {
+            name = await leg.Smtp!.FindNameAsync();
+            await store.Connection.ReturnHomeAsync();
+        }
+
+        var said = StoreXclient.OfSmtp(leg, names, name);
+        if (said.Length == 0)
+        {
+            return offered;
+        }
+
+        leg.IsClientTold = true;
         await store.SendAsync($"XCLIENT {said}\r\n", cancellationToken);
         var reply = (await ReadAsync(store, cancellationToken)).Value?.Reply;
         if (reply is not { Code: 220 })
         {
-            return Fault(reply, "XCLIENT");
+            return Fault(reply, "XCLIENT", leg, hello);
         }
 
-        await SayHelloAsync(store, hello, leg.HostName, cancellationToken);
-        return OffersOf((await ReadAsync(store, cancellationToken)).Value, hello);
+        await SayHelloAsync(store, hello, leg, cancellationToken);
+        return OffersOf((await ReadAsync(store, cancellationToken)).Value, leg, hello);
     }
 
-    private static Outcome<SmtpExtensions> Fault(SmtpReply? reply, string stage) => reply switch
+    private static Outcome<SmtpExtensions> Fault(SmtpReply? reply, string stage, StoreLeg leg, string hello)
     {
-        { Code: >= 400 and < 500 } => Outcome<SmtpExtensions>.Failed(ProxyFailure.StoreTemporaryFailure, $"{stage}: {reply.Code} {reply.Lines[^1]}"),
-        _ => Outcome<SmtpExtensions>.Failed(
-            ProxyFailure.StoreProtocolError, $"{stage}: {(reply is null ? "no valid answer" : $"{reply.Code} {reply.Lines[^1]}")}"),
-    };
+        if (reply is null)
+        {
+            return Outcome<SmtpExtensions>.Failed(ProxyFailure.StoreProtocolError, $"{stage}: no valid answer");
+        }
+
+        // Until the store knows the client, a refusal can only be about the proxy or the store itself.
+        var meaning = SpeaksForClient(leg, hello)
+            ? ReplyTable.Classify(StoreReply.Of(ReplyStage.Identity, reply) with { Role = StoreRole.ToldMta })
+            : null;
+        return Outcome<SmtpExtensions>.Failed(MailRefusal.ReportOf(reply, meaning, stage));
+    }
 }
 
 /// <summary>A store's reply. If it answers EHLO or LHLO, it also lists the store's extensions.</summary>

@@ -7,7 +7,7 @@ internal sealed class SubmissionClientDialogue(ProtocolConnection wire, Dialogue
     private bool _hasGreeted;
 
     /// <summary>The client's name in EHLO or HELO, or empty if the client has sent none.</summary>
-    public string HeloName { get; private set; } = "";
+    public string HeloName => Settings.Session.Helo;
 
     public override string? Program => HeloName.Length > 0 ? HeloName : null;
 
@@ -77,7 +77,7 @@ internal sealed class SubmissionClientDialogue(ProtocolConnection wire, Dialogue
             return ReplyAsync(Syntax($"{command.Verb} takes your host name."), cancellationToken);
         }
 
-        HeloName = Settings.Session.Forwarded is { Helo: { Length: > 0 } told } ? HelloName.Of(told) : name;
+        Settings.Session.NoteHello(name);
         _hasGreeted = true;
         if (command.Verb == "HELO")
         {

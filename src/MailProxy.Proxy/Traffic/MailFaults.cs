@@ -71,7 +71,7 @@ internal static class MailFaults
         {
             case null when end.Fault is { } fault && IsOutage(fault.Failure):
                 // A sender can make an MTA wait or hang up.
-                var mayBeClient = end.Delivery is { Node.HasQueue: true, Transaction: not null };
+                var mayBeClient = fault.IsUnproven || end.Delivery is { Node.HasQueue: true, Transaction: not null };
                 tally.Mail.Add(now, end.Detail, mayBeClient ? end.Client : mailbox, isUserSuspect: mayBeClient);
                 break;
             case ReplySubject.Server or ReplySubject.Proxy when isUnproven:

@@ -3,7 +3,7 @@ namespace MailProxy.Proxy.Login.Connect;
 /// <param name="User">The user's name at the store.</param>
 /// <param name="Master">The proxy's own account at the store, for <see cref="StoreLoginMethod.Master"/>.</param>
 /// <param name="UpgradeWith">The TLS settings if the session must start with STARTTLS or STLS, otherwise null.</param>
-/// <param name="Client">The client's address, which the store learns only over TLS.</param>
+/// <param name="Client">The client's address, which the store learns only where <see cref="StoreXclient.IsPrivate"/> holds.</param>
 /// <param name="ProxyTtl">
 /// A time to live that stops forwarding loops. Each proxy that forwards the session lowers the number by 1. A proxy that receives a number below 2 refuses the
 /// session. The number is 5 if no proxy is in front of this node.
@@ -27,6 +27,15 @@ internal sealed record StoreLeg(
 
     /// <summary>The user's name for the attribute LOGIN of XCLIENT, or null if the server must not learn it.</summary>
     public string? TellLogin { get; init; }
+
+    /// <summary>The client's HELO and host name, for a store's SMTP or LMTP. Null for other servers.</summary>
+    public SmtpClientFacts? Smtp { get; init; }
+
+    /// <summary>True once the server knows the client's address. Set by the dialogues of SMTP and LMTP.</summary>
+    public bool IsClientTold { get; set; }
+
+    /// <summary>Set by a probe's dialogue: whether the server offers XCLIENT. Null in IMAP, where no reply shows the like.</summary>
+    public bool? OffersXclient { get; set; }
 }
 
 /// <summary>The proxy's own account at the stores. With this account, the proxy can log in as any user.</summary>

@@ -10,6 +10,9 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
     /// <summary>The account with which the test logs in at a relay; null for none.</summary>
     public MasterAccount? Account { get; init; }
 
+    /// <summary>Is called if the store works, but cannot learn the clients' addresses on this port.</summary>
+    public Action<HiddenClients>? ClientsAreHidden { get; init; }
+
     public async Task<ProbeProblem?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
     {
         var problem = new ProbeProblem("no address");
@@ -90,6 +93,11 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
                 return ProblemOf(failed);
             }
 
+            if (ClientsAreHidden is not null && service != StoreService.Http && WhyHidden(connection, leg, service) is { } why)
+            {
+                ClientsAreHidden(why);
+            }
+
             var now = TimeProvider.System.GetUtcNow();
             endpoint.CertificateEnd = connection.Tls()?.VerifiedPeerCertificate is { } shown && CertificateFitness.StageOf(shown, now) != CertificateStage.Good
                 ? CertificateFitness.DescribeEnd(shown, now) : null;
@@ -107,12 +115,33 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         }
     }
 
+    private static HiddenClients? WhyHidden(ConnectionContext connection, StoreLeg leg, StoreService service)
+    {
+        if (leg.Node.ProxyHeader != StoreProxyHeader.None)
+        {
+            return null;
+        }
+
+        if (!StoreXclient.IsPrivate(connection))
+        {
+            return HiddenClients.NoTls;
+        }
+
+        if (service == StoreService.Sieve && leg.Node.Tls == StoreTlsMode.Implicit)
+        {
+            return HiddenClients.ImplicitSieve;
+        }
+
+        return leg.OffersXclient == false ? HiddenClients.NoXclient : null;
+    }
+
     private static ProbeProblem ProblemOf(FailureReport report) =>
         new(report.Reason, IsOfCertificate: report.Cause == FailureCause.StoreCertificate);
 
     private async ValueTask<FailureReport?> OpenAsync(ProtocolConnection wire, StoreLeg leg, string hello, CancellationToken cancellationToken)
     {
         var opened = await SmtpStoreOpening.OpenAsync(wire, leg, hello, tellClientAddress: false, cancellationToken);
+        leg.OffersXclient = opened.Value?.Has("XCLIENT");
         if (!opened.IsDone || Account is null)
         {
             return opened.Report;
@@ -121,4 +150,12 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         var login = new StoreLeg(leg.Node, Account.User, StoreLoginMethod.Password, null, Account.Password, null, 0, null, null, 1, hostName);
         return await StoreOpener.LogInAsync(wire, login, opened.Value, cancellationToken);
     }
+}
+
+/// <summary>Why a store's port takes each client for the proxy.</summary>
+public enum HiddenClients
+{
+    NoTls,
+    NoXclient,
+    ImplicitSieve,
 }

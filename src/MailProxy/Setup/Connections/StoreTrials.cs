@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MailProxy.ForeignStores.Clients;
 using MailProxy.Moves.Stores;
 using MailProxy.Routing.Health;
@@ -31,10 +32,18 @@ internal sealed class StoreTrials : IDisposable
         foreach (var server in store.Servers)
         {
             var services = server.Ports.Keys.Order().ToList();
-            var problems = await Task.WhenAll(services.Select(one => Peers.TryStoreAsync(store, one, server.For(one)!, _report.Stop)));
+            var hidden = new ConcurrentDictionary<StoreService, HiddenClients>();
+            var problems = await Task.WhenAll(
+                services.Select(one => Peers.TryStoreAsync(store, one, server.For(one)!, _report.Stop, why => hidden[one] = why)));
             foreach (var (service, problem) in services.Zip(problems))
             {
                 Note(store, service.ToString().ToLowerInvariant(), server.For(service)!, problem);
+            }
+
+            // The reference store has no rules about clients' addresses.
+            if (_config.Stores.TellClientAddress && StoreKinds.Of(store) != Moves.Stores.StoreKind.Reference)
+            {
+                HiddenClientsWarning.Print(_report, store, server, hidden);
             }
 
             // A node without the password never uses these ports, and a firewall should keep it from them.

@@ -46,6 +46,9 @@ internal sealed class TrialReport(TextWriter output, CancellationToken stop)
         output.WriteLine($"FAILED     {what}: {PrintableText.Of(problem).TrimEnd('.')}.\n           {advice}");
     }
 
+    /// <summary>For what works, but will cause trouble. It does not change the exit code.</summary>
+    public void Warn(string what, string advice) => output.WriteLine($"warning    {what}.\n           {advice}");
+
     public void Skip(string what, string why)
     {
         _untried++;

@@ -58,6 +58,9 @@ public sealed class FaultyServiceTests : IAsyncDisposable
     [InlineData(StoreService.Lmtp, Close, true)]
     [InlineData(StoreService.Lmtp, "RCPT 451 4.3.0 Temporary internal error", true)]
     [InlineData(StoreService.Lmtp, "RCPT " + Hang, true)]
+    [InlineData(StoreService.Imap, "L NO [UNAVAILABLE] Maximum number of connections from user+IP exceeded", false)]
+    [InlineData(StoreService.Lmtp, "RCPT 450 4.1.8 Sender address rejected: Domain not found", false)]
+    [InlineData(StoreService.Lmtp, "RCPT 451 4.3.0 Too many concurrent deliveries for user", false)]
     [InlineData(StoreService.Lmtp, "452 4.2.2 Quota exceeded", false)]
     [InlineData(StoreService.Lmtp, "RCPT 550 5.1.1 No such user", false)]
     public async Task A_service_is_faulty_if_it_keeps_failing_for_several_users(StoreService service, string answer, bool isFaulty)
@@ -66,6 +69,15 @@ public sealed class FaultyServiceTests : IAsyncDisposable
         await OtherWorksAsync(service);
         await FailAsync(service, answer, "c");
         Assert.Equal(isFaulty ? new ServiceFault(service, Greets: true) : null, await JudgeAsync());
+    }
+
+    [Theory]
+    [InlineData(StoreService.Imap, Busy)]
+    [InlineData(StoreService.Lmtp, "RCPT 451 4.3.0 Temporary internal error")]
+    public async Task Failures_for_names_that_anybody_can_make_up_are_no_fault(StoreService service, string answer)
+    {
+        _rig.Users = new Anybody(isListed: false);
+        await A_service_is_faulty_if_it_keeps_failing_for_several_users(service, answer, isFaulty: false);
     }
 
     [Fact]
@@ -260,15 +272,15 @@ public sealed class FaultyServiceTests : IAsyncDisposable
         await client.ExpectUntilAsync(end);
     }
 
-    private sealed class Anybody : IUserDirectory
+    private sealed class Anybody(bool isListed = true) : IUserDirectory
     {
         public string? Unreadiness => null;
 
         public ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken) =>
-            ValueTask.FromResult(new AuthenticationResult(AuthenticationOutcome.Authenticated, UserOf(request.AuthenticationId)));
+            ValueTask.FromResult(new AuthenticationResult(AuthenticationOutcome.Authenticated, UserOf(request.AuthenticationId)) { IsUnchecked = !isListed });
 
         public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken) =>
-            ValueTask.FromResult(new LookupResult(LookupOutcome.Found, [UserOf(address)]));
+            ValueTask.FromResult(new LookupResult(LookupOutcome.Found, [UserOf(address)]) { IsUnlisted = !isListed });
 
         private static DirectoryUser UserOf(string name) => new(name, "store-1", FrozenDictionary<string, string>.Empty);
     }
