@@ -36,6 +36,9 @@ public sealed record AuthenticationRequest(
     /// <summary>True if the caller goes on to the user's store, and ends <see cref="AuthenticationResult.Pending"/>.</summary>
     public bool ReportsStoreVerdict { get; init; }
 
+    /// <summary>For the provider store. Null if it must check the password on a connection of its own.</summary>
+    public Providers.Stores.IStoreLogin? StoreLogin { get; init; }
+
     public CredentialKinds Kind => Mechanism is "OAUTHBEARER" or "XOAUTH2" or "BEARER" ? CredentialKinds.Tokens : CredentialKinds.Passwords;
 
     /// <summary>

@@ -1,6 +1,7 @@
 using MailProxy.Proxy.Tests.Accept;
 using MailProxy.Proxy.Tests.Failures;
 using MailProxy.Proxy.Tests.Imap;
+using MailProxy.Proxy.Tests.Login;
 using MailProxy.Proxy.Tests.Login.Connect;
 using MailProxy.Proxy.Tests.Login.StoreLogin;
 using MailProxy.Proxy.Tests.Milter;
@@ -180,6 +181,12 @@ public sealed class MemoryBearerLoginTests() : BearerLoginSuite(RigTransport.Mem
 public sealed class PortableBearerLoginTests() : BearerLoginSuite(RigTransport.Portable);
 
 public sealed class LinuxBearerLoginTests() : BearerLoginSuite(RigTransport.Linux);
+
+public sealed class MemoryOneStoreLoginTests() : OneStoreLoginSuite(RigTransport.Memory);
+
+public sealed class PortableOneStoreLoginTests() : OneStoreLoginSuite(RigTransport.Portable);
+
+public sealed class LinuxOneStoreLoginTests() : OneStoreLoginSuite(RigTransport.Linux);
 
 public sealed class MemoryMovingUserTests() : MovingUserSuite(RigTransport.Memory);
 

@@ -11,7 +11,7 @@ internal enum LoginResult
 
     Connected,
 
-    /// <summary>The store accepted the login, and the session is registered.</summary>
+    /// <summary>The store accepted the login, and in <see cref="LoginMode.Session"/> the session is registered.</summary>
     LoggedIn,
 
     /// <summary>The user moved to another store during the login, so the login must find the new store.</summary>

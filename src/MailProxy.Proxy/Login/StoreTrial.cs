@@ -3,8 +3,8 @@ using MailProxy.Proxy.Pop3;
 namespace MailProxy.Proxy.Login;
 
 /// <summary>
-/// Checks a password for the directory provider <c>store</c>: logs in at the user's store, and out again. It takes the
-/// steps of every login, and so obeys holds, places, queues and referrals.
+/// Checks a password for the directory provider <c>store</c>, where no session at the store follows: logs in, and out again.
+/// It takes the steps of every login, and so obeys holds, places, queues and referrals.
 /// </summary>
 internal sealed class StoreTrial(LoginServices services, IRouter router, ulong sessionNumber)
 {
@@ -12,16 +12,11 @@ internal sealed class StoreTrial(LoginServices services, IRouter router, ulong s
 
     public async Task<AuthenticationResult> RunAsync(DirectoryUser user, AuthenticationRequest request, CancellationToken stop)
     {
-        if (LockNames.NoteOf(router.Locks, user.Name) is { } note)
-        {
-            return new(AuthenticationOutcome.Disabled, user, $"locked: {note}") { IsLocked = true };
-        }
-
         var session = SessionFor(user, request);
         using var deadline = new SessionDeadline(services.Deadlines, services.Settings.Limits.PreLogin, CancellationToken.None, stop);
         var attempt = new LoginAttempt(user.Name, "", request.Secret, request.Mechanism);
-        using var login = UserLogin.ForTrial(user, session, services, deadline, attempt, DialogueFor(session.Listener.Protocol!.Value));
-        var failure = await TryAsync(login, session, stop);
+        using var login = new UserLogin(session, services, null, deadline, attempt, DialogueFor(session.Listener.Protocol!.Value));
+        var failure = await login.CheckPasswordAsync(user, LoginMode.CheckOnly, stop);
         var protocol = ProtocolNames.Of(session.Listener.Protocol.Value);
         request.Trace?.Invoke($"the login was tried by {protocol} at {session.Route?.Store?.Key ?? "no store"}");
         if (protocol != request.Protocol && failure is not null)
@@ -31,28 +26,6 @@ internal sealed class StoreTrial(LoginServices services, IRouter router, ulong s
         }
 
         return DirectoryVerdict.ResultOf(user, session.Route?.StoreId, failure);
-    }
-
-    private static async Task<FailureReport?> TryAsync(UserLogin login, SessionContext session, CancellationToken stop)
-    {
-        try
-        {
-            LoginStep step = LoginResult.Authenticated;
-            while (!step.IsLast)
-            {
-                step = await login.NextAsync(step.Result);
-            }
-
-            return step.Failure;
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            return new(ProxyFailure.StoreTimeout, "no verdict within Limits:PreLogin", null) { Store = session.Route?.StoreId };
-        }
-        catch (Exception exception) when (exception is IOException or ConnectionAbortedException)
-        {
-            return new(ProxyFailure.StoreUnreachable, exception.Message, null) { Store = session.Route?.StoreId };
-        }
     }
 
     // The trial has a session of its own, because several clients may wait for it, and the first may leave.

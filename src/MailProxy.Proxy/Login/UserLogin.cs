@@ -1,12 +1,16 @@
+using MailProxy.Directory.Providers.Stores;
+
 namespace MailProxy.Proxy.Login;
 
 /// <summary>
 /// The steps of one login, in the order in which <see cref="LoginSession"/> calls them: authenticate, find the route, connect, and log in at the store.
+/// If the stores check the passwords, the last three run within the first (<see cref="LoginMode"/>).
 /// </summary>
-/// <param name="served">Null for a <see cref="StoreTrial"/>.</param>
+/// <param name="served">The client's connection, which only <see cref="LoginMode.Session"/> needs.</param>
+/// <param name="deadline">The session's. A check has one of its own meanwhile.</param>
 internal sealed class UserLogin(
     SessionContext session, LoginServices services, ServedConnection? served, SessionDeadline deadline, LoginAttempt attempt, IStoreDialogue dialogue)
-    : IDisposable
+    : IStoreLogin, IDisposable
 {
     private static readonly TimeSpan FirstGreeting = TimeSpan.FromSeconds(3);
 
@@ -17,6 +21,7 @@ internal sealed class UserLogin(
     // A login follows at most this many referrals. Without a limit, a login would never end if stores referred to each other (docs/routing.md).
     private const int ReferralLimit = 2;
 
+    private LoginMode _mode = LoginMode.Session;
     private DirectoryUser? _user;
     private RouteDecision? _routed;
     private StoreCredential? _credential;
@@ -43,15 +48,17 @@ internal sealed class UserLogin(
 
     private MailProtocol Protocol => session.Listener.Protocol!.Value;
 
-    private bool IsPasswordUnchecked => served is null || Unchecked is not null;
+    private bool IsPasswordUnchecked => _mode != LoginMode.Session || Unchecked is not null;
+
+    // The store has accepted the login, but the session is not registered yet.
+    private bool HasKeptConnection => _welcome is not null && _live is null;
+
+    // POP3 servers may allow only one login in some minutes (RFC 2449 6.5), so no second one can follow a check.
+    private bool MayKeepConnection => _mode == LoginMode.CheckAndKeep
+        && (Protocol == MailProtocol.Pop3 || StoreLoginMethods.Of(session.Route!.Store!, services.Settings.Stores.Login) == StoreLoginMethod.Password);
 
     // The directory can specify a different user name for the login at the store.
     private string NameAtStore => User.Login?.Name ?? User.Name;
-
-    /// <summary>Returns a login that begins at the route, sends the client's password, and logs out again.</summary>
-    public static UserLogin ForTrial(
-        DirectoryUser user, SessionContext session, LoginServices services, SessionDeadline deadline, LoginAttempt attempt, IStoreDialogue dialogue) =>
-        new(session, services, null, deadline, attempt, dialogue) { _user = user };
 
     /// <summary>Asks the directory to check the credentials. Also counts the session towards the user's session limit, if there is one.</summary>
     public async ValueTask<LoginStep> AuthenticateAsync()
@@ -62,7 +69,7 @@ internal sealed class UserLogin(
         }
 
         session.Transcript?.Name(attempt.AuthenticationId);
-        var result = await services.Directory.AuthenticateAsync(DirectoryLogin.RequestOf(attempt, session), deadline.Token);
+        var result = await services.Directory.AuthenticateAsync(DirectoryLogin.RequestOf(attempt, session, this), deadline.Token);
         Unchecked = UncheckedPassword.Of(result, attempt);
         await session.Connection.ReturnHomeAsync();
 
@@ -76,6 +83,7 @@ internal sealed class UserLogin(
 
         if (DirectoryVerdict.FailureOf(result) is { } failure)
         {
+            CloseKeptConnection();
             return failure;
         }
 
@@ -83,10 +91,77 @@ internal sealed class UserLogin(
         DirectoryLogin.Accept(result, attempt, session);
         if (SessionAdmission.IsNeeded(services) && await SessionAdmission.CountAsync(session, services) is { } tooMany)
         {
+            CloseKeptConnection();
             return tooMany;
         }
 
         return LoginResult.Authenticated;
+    }
+
+    async ValueTask<AuthenticationResult?> IStoreLogin.TryAsync(DirectoryUser user)
+    {
+        await session.Connection.ReturnHomeAsync();
+        _user = user;
+        if (Protocol == MailProtocol.Submission && IsForRelay())
+        {
+            return null;
+        }
+
+        // A timeout at the store must not cancel the token with which the directory was asked.
+        var ofSession = deadline;
+        using var ofCheck = new SessionDeadline(services.Deadlines, services.Settings.Limits.PreLogin, CancellationToken.None, ofSession.Token);
+        deadline = ofCheck;
+        try
+        {
+            var failure = await CheckPasswordAsync(user, LoginMode.CheckAndKeep, ofSession.Token);
+
+            // The session needs this very store, so a cached answer would only lead to the same failure again.
+            return DirectoryVerdict.ResultOf(user, session.Route?.StoreId, failure) with { HasAnswered = true };
+        }
+        finally
+        {
+            deadline = ofSession;
+            session.Enter(SessionPhase.Authenticating);
+        }
+    }
+
+    /// <summary>Takes the steps from the route on, with the client's password. Returns null if the store accepts it.</summary>
+    public async ValueTask<FailureReport?> CheckPasswordAsync(DirectoryUser user, LoginMode mode, CancellationToken stop)
+    {
+        if (services.Routing.LockOf(user.Name) is { } note)
+        {
+            return new(ProxyFailure.UserDisabled, $"locked: {note}", null) { Cause = FailureCause.Locked };
+        }
+
+        _user = user;
+        _mode = mode;
+        try
+        {
+            LoginStep step = LoginResult.Authenticated;
+            while (!step.IsLast)
+            {
+                step = await NextAsync(step.Result);
+            }
+
+            return step.Failure;
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            return new(ProxyFailure.StoreTimeout, "no verdict within Limits:PreLogin", null) { Store = session.Route?.StoreId };
+        }
+        catch (Exception exception) when (exception is IOException or ConnectionAbortedException)
+        {
+            return new(ProxyFailure.StoreUnreachable, exception.Message, null) { Store = session.Route?.StoreId };
+        }
+        finally
+        {
+            _mode = LoginMode.Session;
+            if (!HasKeptConnection)
+            {
+                EndStoreLogin();
+                _referrals = 0;
+            }
+        }
     }
 
     /// <summary>
@@ -95,6 +170,11 @@ internal sealed class UserLogin(
     /// </summary>
     public bool IsForRelay()
     {
+        if (HasKeptConnection)
+        {
+            return false;
+        }
+
         var route = services.Routing.Route(User, MailProtocol.Submission);
         _routed = route.Value;
         if (services.Settings.Submission.Mode == SubmissionMode.Relay)
@@ -117,6 +197,8 @@ internal sealed class UserLogin(
             case LoginResult.Connected:
                 session.Enter(SessionPhase.StoreLogin);
                 return LogInAtStoreAsync();
+            case LoginResult.Authenticated when HasKeptConnection:
+                return new(RegisterKeptConnection());
             default:
                 session.Enter(SessionPhase.Routing);
                 return RouteAsync();
@@ -150,7 +232,7 @@ internal sealed class UserLogin(
             return RouteAgain();
         }
 
-        var credential = served is null ? StoreCredential.ForTrial(session.Route!.Store!, attempt, services.Settings) : StoreCredential.For(
+        var credential = _mode != LoginMode.Session ? StoreCredential.ForTrial(session.Route!.Store!, attempt, services.Settings) : StoreCredential.For(
             session.Route!.Store!, User, session.Master, attempt, services.Settings, ProtocolNames.Of(Protocol), session.Number,
             isUnchecked: Unchecked is not null);
         if (!credential.IsDone)
@@ -226,13 +308,20 @@ internal sealed class UserLogin(
             {
                 answer = Outcome<StoreWelcome>.Failed(store.Blame(addresses.Node, answer.Report!));
             }
-            else if (served is null)
+            else if (MayKeepConnection)
+            {
+                // The claim stays until the session is registered, so that no move overlooks this connection.
+                services.Connector.Judge(addresses, store.Endpoint, answer);
+                _welcome = answer.Value;
+                return LoginResult.LoggedIn;
+            }
+            else if (_mode != LoginMode.Session)
             {
                 services.Connector.Judge(addresses, store.Endpoint, answer);
                 hasLoggedOut = await StoreLogout.RunAsync(wire, Protocol, services.Time);
                 return LoginResult.LoggedIn;
             }
-            else if (TryRegister(served))
+            else if (TryRegister())
             {
                 services.Connector.Judge(addresses, store.Endpoint, answer);
                 _welcome = answer.Value;
@@ -251,7 +340,7 @@ internal sealed class UserLogin(
         finally
         {
             addresses.Server?.Ended(addresses, answer);
-            if (_live is null)
+            if (_welcome is null)
             {
                 // After a timeout, the store may still be working on the login. After a refusal, the store does nothing more for the user.
                 _storeMayStillWork = addresses.IsGreeted && !hasLoggedOut && (answer.IsDone || answer.Report is null or { Failure: ProxyFailure.StoreTimeout });
@@ -288,8 +377,33 @@ internal sealed class UserLogin(
     /// <summary>Closes what an interrupted login has left open. After a successful login, the connection to the store stays open.</summary>
     public void Dispose()
     {
+        CloseKeptConnection();
         EndStoreLogin();
         Unchecked?.Dispose();
+    }
+
+    private LoginStep RegisterKeptConnection()
+    {
+        if (!TryRegister())
+        {
+            CloseKeptConnection();
+            return RouteAgain();
+        }
+
+        EndStoreLogin();
+        return LoginResult.LoggedIn;
+    }
+
+    private void CloseKeptConnection()
+    {
+        if (HasKeptConnection)
+        {
+            _welcome = null;
+            _storeMayStillWork = true;
+            Store.Connection.Abort();
+            _ = Store.DisposeAsync().AsTask();
+            EndStoreLogin();
+        }
     }
 
     private StoreLeg LegTo(StoreConnection store) => new(
@@ -301,9 +415,9 @@ internal sealed class UserLogin(
     };
 
     // Returns false if the user has moved.
-    private bool TryRegister(ServedConnection client)
+    private bool TryRegister()
     {
-        var live = new LiveSession(session, services, client, deadline, _claim.Use);
+        var live = new LiveSession(session, services, served!, deadline, _claim.Use);
         if (!services.Registry.TryEnter(live))
         {
             return false;
@@ -376,7 +490,11 @@ internal sealed class UserLogin(
             IsUnproven = _addresses is { IsUnproven: true, IsGreeted: true },
         };
         report = Unchecked?.Judge(report, _credential) ?? report;
-        report = served is null ? report : DirectoryLogin.Review(report, User, _credential, services.Directory);
+        if (_mode == LoginMode.Session)
+        {
+            report = DirectoryLogin.Review(report, User, _credential, services.Directory);
+        }
+
         EndStoreLogin();
         return report;
     }

@@ -66,6 +66,13 @@ internal sealed class CachingDirectory : DelegatingDirectory
             return ValueTask.FromResult(known.Answer);
         }
 
+        // This check runs on one client's session, so nobody can share it, and it must not outlive the call.
+        if (request.StoreLogin is not null && Inner is Providers.Stores.StoreUserDirectory)
+        {
+            _metrics.Asked("miss");
+            return new(OrLastGoodAsync(key, request, AskAsync((this, key, request), cancellationToken)));
+        }
+
         var asking = _logins.AskAsync(key, AskAsync, (this, key, request), out var joined, cancellationToken);
         _metrics.Asked(joined ? "joined" : "miss");
         return new(OrLastGoodAsync(key, request, asking));

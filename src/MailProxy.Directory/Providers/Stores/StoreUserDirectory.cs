@@ -61,7 +61,8 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
             return new(AuthenticationOutcome.TemporarilyUnavailable, Detail: "this command cannot log in at stores");
         }
 
-        var result = await check(UserOf(name), request, cancellationToken);
+        var result = request.StoreLogin is { } login ? await login.TryAsync(UserOf(name)) : null;
+        result ??= await check(UserOf(name), request, cancellationToken);
         if (result is { Outcome: AuthenticationOutcome.Disabled, IsLocked: false })
         {
             _suspended.AddOrUpdate(name, result);

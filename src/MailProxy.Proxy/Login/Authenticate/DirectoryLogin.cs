@@ -1,14 +1,17 @@
+using MailProxy.Directory.Providers.Stores;
+
 namespace MailProxy.Proxy.Login.Authenticate;
 
 /// <summary>What a session asks the directory, and what it keeps of the answer.</summary>
 internal static class DirectoryLogin
 {
-    public static AuthenticationRequest RequestOf(LoginAttempt attempt, SessionContext session) => new(
+    public static AuthenticationRequest RequestOf(LoginAttempt attempt, SessionContext session, IStoreLogin login) => new(
         attempt.AuthenticationId, attempt.AuthorizationId, attempt.Secret, attempt.Mechanism,
         ProtocolNames.Of(session.Listener.Protocol!.Value), session.Client, session.IsPrivate, session)
     {
         Proof = attempt.Proof,
         ReportsStoreVerdict = true,
+        StoreLogin = login,
     };
 
     /// <summary>Notes in the session who has logged in.</summary>

@@ -27,6 +27,11 @@ internal static class DirectoryVerdict
             return new(AuthenticationOutcome.Authenticated, user, $"accepted by {store}");
         }
 
+        if (failure.Cause == FailureCause.Locked)
+        {
+            return new(AuthenticationOutcome.Disabled, user, failure.Detail) { IsLocked = true };
+        }
+
         if (failure.IsAboutCredentials)
         {
             return new(AuthenticationOutcome.WrongPassword, Detail: failure.Detail) { RefusedName = user.Name };

@@ -37,6 +37,9 @@ internal sealed class UserRouting(IRouter router, StoreAddressing addressing, Re
 
     public void ServerFailed(StoreNode store) => router.ServerFailed(store);
 
+    /// <summary>Returns the note of an operator's lock on the user, or null if there is none.</summary>
+    public string? LockOf(string user) => LockNames.NoteOf(router.Locks, user);
+
     /// <summary>
     /// Returns the route to the store that a referral names. The referral must name the user who is logging in, and a store that the proxy already knows.
     /// Otherwise a store could send anyone's login to any host.
