@@ -17,6 +17,8 @@ public abstract class DelegatingDirectory(IDirectoryProvider inner) : IDirectory
 
     public long Version => Inner.Version;
 
+    public string? DefaultDomain => Inner.DefaultDomain;
+
     protected IDirectoryProvider Inner
     {
         get => _inner;

@@ -26,6 +26,9 @@ public interface IDirectoryProvider : IUserDirectory, IAsyncDisposable
     /// </summary>
     long Version => 0;
 
+    /// <summary>The domain that this directory adds to a name without one. Null or empty if it adds none.</summary>
+    string? DefaultDomain => null;
+
     /// <summary>The names of all users, or null if this directory does not have them in memory.</summary>
     IEnumerable<string>? ListUsers() => null;
 

@@ -48,14 +48,19 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
         var result = new AuthenticationResult(AuthenticationOutcome.NoSuchUser, Detail: "no provider is configured for this domain");
         if (request.Trace is { } begin)
         {
-            var asked = string.Join(", ", Asked(request).Select(link => link.Name));
+            var asked = string.Join(", ", Asked(request).Select(question => question.Link.Name).Distinct());
             begin(asked.Length == 0
                 ? $"the chain has no provider for {request.Kind.ToString().ToLowerInvariant()} for this domain" : $"the chain asks, in this order: {asked}");
         }
 
-        foreach (var link in Asked(request))
+        foreach (var (link, name) in Asked(request))
         {
             var traced = request.Trace is { } trace ? request with { Trace = step => trace($"{link.Name}: {step}") } : request;
+            if (name != request.AuthenticationId)
+            {
+                var isOwn = request.AuthorizationId == request.AuthenticationId;
+                traced = traced with { AuthenticationId = name, AuthorizationId = isOwn ? name : request.AuthorizationId };
+            }
 
             // Only the provider with the users knows their aliases, so AdmitAsync checks the names that come with a token.
             traced = link.Users is null ? traced : traced with { AuthenticationId = "", AuthorizationId = "" };
@@ -81,9 +86,9 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
     {
         ArgumentNullException.ThrowIfNull(request);
         var result = new ChallengeResult(ChallengeOutcome.NoSuchUser, Detail: "no provider is configured for this domain");
-        foreach (var link in For(request.UserName, Taking(CredentialKinds.Passwords)))
+        foreach (var (link, name) in Questions(request.UserName, Taking(CredentialKinds.Passwords)))
         {
-            result = await link.Provider.ChallengeAsync(request, cancellationToken);
+            result = await link.Provider.ChallengeAsync(request with { UserName = name }, cancellationToken);
             result = result with { Detail = $"{link.Name}: {result.Detail}" };
             if (result.Outcome != ChallengeOutcome.NoSuchUser)
             {
@@ -191,9 +196,9 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
     private async ValueTask<LookupResult> FindAsync(string address, bool isFresh, CancellationToken cancellationToken)
     {
         var result = new LookupResult(LookupOutcome.NotOurDomain, [], "no provider is configured for this domain");
-        foreach (var link in For(address, links.Where(link => link.Users is null)))
+        foreach (var (link, name) in Questions(address, links.Where(link => link.Users is null)))
         {
-            var answer = await (isFresh ? link.Provider.LookUpAfreshAsync(address, cancellationToken) : link.Provider.LookUpAsync(address, cancellationToken));
+            var answer = await (isFresh ? link.Provider.LookUpAfreshAsync(name, cancellationToken) : link.Provider.LookUpAsync(name, cancellationToken));
             if (answer.Outcome is LookupOutcome.Found or LookupOutcome.TemporarilyUnavailable)
             {
                 return answer with { Detail = $"{link.Name}: {answer.Detail}", Link = links.TakeWhile(other => other != link).Count() };
@@ -256,10 +261,29 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
     private IEnumerable<ChainLink> Taking(CredentialKinds kind) => links.Where(link => (link.Provider.Takes & kind) != 0);
 
     // Returns the providers to ask. A token may come with no user name, or with a name that has no domain. Then every provider that accepts tokens is asked.
-    private IEnumerable<ChainLink> Asked(AuthenticationRequest request) =>
+    private IEnumerable<(ChainLink Link, string Name)> Asked(AuthenticationRequest request) =>
         request.Kind == CredentialKinds.Tokens && !request.AuthenticationId.Contains('@', StringComparison.Ordinal)
-            ? Taking(CredentialKinds.Tokens)
-            : For(request.AuthenticationId, Taking(request.Kind));
+            ? Taking(CredentialKinds.Tokens).Select(link => (link, request.AuthenticationId))
+            : Questions(request.AuthenticationId, Taking(request.Kind));
+
+    // Returns whom to ask about which name. Before a provider completes a short name, those that come first for the whole
+    // name judge it. Otherwise a user whom they disable would get in by leaving the domain out.
+    private static IEnumerable<(ChainLink Link, string Name)> Questions(string name, IEnumerable<ChainLink> among)
+    {
+        foreach (var link in For(name, among))
+        {
+            if (!name.Contains('@', StringComparison.Ordinal) && link.Provider.DefaultDomain is { Length: > 0 } domain)
+            {
+                var whole = $"{name}@{domain}";
+                foreach (var earlier in For(whole, among).TakeWhile(other => other != link))
+                {
+                    yield return (earlier, whole);
+                }
+            }
+
+            yield return (link, name);
+        }
+    }
 
     private static IEnumerable<ChainLink> For(string name, IEnumerable<ChainLink> among)
     {

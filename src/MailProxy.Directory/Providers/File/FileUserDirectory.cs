@@ -20,6 +20,8 @@ public sealed class FileUserDirectory : IDirectoryProvider
         _watch = new FileWatch(path, _current.Check, logger, time);
     }
 
+    public string? DefaultDomain => _current.Table?.DefaultDomain;
+
     public string? Unreadiness => _current.Table is null ? _current.Problem : null;
 
     public string? Notice => _current.Table is null ? null : _current.Problem;

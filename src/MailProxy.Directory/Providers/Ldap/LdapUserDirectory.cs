@@ -29,6 +29,8 @@ public sealed class LdapUserDirectory : IDirectoryProvider
         (_options, _logger, _time, _delimiters) = (options, logger, time, delimiters);
     }
 
+    public string? DefaultDomain => _options.DefaultDomain;
+
     public string? Unreadiness => _parts is not { } parts ? _problem : parts.Servers.Unreadiness is { } why ? $"no LDAP server answers: {why}" : null;
 
     public DecidingFacts DecidesBy => DecidingFacts.None;

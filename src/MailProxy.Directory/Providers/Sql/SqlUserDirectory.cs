@@ -24,6 +24,8 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         _addresses = new SqlAddresses(queries, AskAsync, delimiters, new MissingMembers(logger, time));
     }
 
+    public string? DefaultDomain => _defaultDomain;
+
     public string? Unreadiness => Volatile.Read(ref _disposed) == 1 ? $"{_database.Name}: stopped" : _health.Problem;
 
     public string? Notice => Unreadiness is null ? _database.Notice : null;

@@ -12,6 +12,8 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
     // The stores' last refusal of each suspended account. A sign-in cookie has no password with which to ask again.
     private readonly ConcurrentLru<string, AuthenticationResult> _suspended = new(MostSuspended);
 
+    public string? DefaultDomain => options.DefaultDomain;
+
     public string? Unreadiness => null;
 
     public string? Notice => null;

@@ -31,6 +31,24 @@ public sealed class ProviderChainTests
         Assert.Equal(AuthenticationOutcome.Authenticated, await OutcomeAsync(chain, user, "one"));
     }
 
+    [Theory, InlineData("store"), InlineData("file")]
+    public async Task Earlier_providers_judge_the_name_that_a_later_one_would_complete(string provider)
+    {
+        using var folder = new Testing.TempDirectory();
+        var later = new ChainLinkOptions { Provider = provider };
+        later.Store.DefaultDomain = "one.org";
+        later.File.Path = folder.File("users.json");
+        await File.WriteAllTextAsync(later.File.Path, """{ "domains": ["one.org"], "users": [{ "name": "ann", "password": "{PLAIN}x" }] }""");
+        await using var chain = new ProviderChain(
+        [
+            new ChainLink(new ChainLinkOptions { Name = "first", Domains = ["one.org"] }, new FixedProvider { Answer = AuthenticationOutcome.Disabled }),
+            new ChainLink(later, UserDirectoryFactory.CreateProvider(later, NullLoggerFactory.Instance, TimeProvider.System)),
+        ]);
+        await chain.StartAsync(CancellationToken.None);
+
+        Assert.Equal(AuthenticationOutcome.Disabled, await OutcomeAsync(chain, "ann", "x"));
+    }
+
     [Fact]
     public async Task Without_a_provider_for_the_domain_the_user_is_unknown()
     {
