@@ -21,6 +21,22 @@ internal static class MailboxText
         return IsDotString(local) || local.StartsWith('"') ? user : $"\"{Escape(local)}\"{user[local.Length..]}";
     }
 
+    /// <summary>Returns a user's mailbox for RCPT at a store.</summary>
+    /// <param name="address">The recipient that has led to the user, as the client wrote it.</param>
+    public static string Of(DirectoryUser user, string address, StoreNode store)
+    {
+        var mailbox = user.Mailbox ?? user.Name;
+        var written = LocalPartOf(Plain(address));
+
+        // An MTA that alone knows its addresses gets the sender's spelling, which SRS and VERP need. LMTP gets the login's.
+        if (user.IsOfStore && store.HasQueue && written.Equals(LocalPartOf(mailbox), StringComparison.OrdinalIgnoreCase))
+        {
+            mailbox = string.Concat(written, mailbox.AsSpan(written.Length));
+        }
+
+        return Of(mailbox);
+    }
+
     /// <summary>
     /// Converts an address in a foreign domain to SMTP's mailbox syntax. Returns null if the address is invalid. Also returns null if the address needs
     /// SMTPUTF8, but the message is sent without SMTPUTF8.

@@ -240,7 +240,7 @@ internal sealed class RelayTransaction(
 
             var node = route.Value.Store!;
             recipient.Users.Add((user, route.Value));
-            recipient.Deliveries.Add(DeliveryTo(node, MailboxText.Of(user.Mailbox ?? user.Name), recipient, isSmarthost: false));
+            recipient.Deliveries.Add(DeliveryTo(node, MailboxText.Of(user, recipient.Address, node), recipient, isSmarthost: false));
         }
 
         return null;

@@ -35,4 +35,21 @@ public sealed class OriginalRecipientTests
 
         await proxy.ExpectAsync($"RCPT TO:<alice@example.org>{parameter}");
     }
+
+    [Theory, InlineData(25), InlineData(24)]
+    public async Task An_mta_that_alone_knows_its_addresses_gets_them_as_written(int port)
+    {
+        await using var rig = new ProxyRig(RigTransport.Memory);
+        rig.Router.StoresTakeSmtp = port == 25;
+        rig.Router.AddStore("store-1");
+        await using var directory = await rig.UseDirectoryAsync(new() { Provider = "store", Store = new() { Domains = ["example.org"] } });
+        var store = await PolicyStore.StartAsync(rig, port);
+
+        foreach (var hash in new[] { "Ab3x", "aB3X" })
+        {
+            var address = $"SRS0={hash}=KL=news.example.net={new string('b', 50)}@example.org";
+            Assert.StartsWith("250 ", await rig.SendByMxAsync(address), StringComparison.Ordinal);
+            Assert.Equal($"RCPT TO:<{(port == 25 ? address : address.ToLowerInvariant())}>", store.CommandsOf("RCPT")[^1]);
+        }
+    }
 }
