@@ -52,6 +52,7 @@ nav:
       - cluster.md
       - install.md
       - Coming from elsewhere:
+          - hosting-panels.md
           - from-nginx.md
           - from-director.md
           - moving-in.md

@@ -34,6 +34,9 @@ public sealed class DirectoryOptions : ProviderOptions
     /// <summary>True if the stores check passwords, and no domain of those users is known.</summary>
     public bool LacksStoreDomains() => Providers.Any(provider => provider is { IsStore: true, Store.Domains.Count: 0 });
 
+    /// <summary>The domains whose users only the stores know.</summary>
+    public IEnumerable<string> FindStoreDomains() => Providers.Where(provider => provider.IsStore).SelectMany(provider => provider.Store.Domains);
+
     public bool MayLeavePasswordsUnchecked() =>
         IsChain ? Chain.Exists(link => link.IsHttp && !link.HttpAuth.ChecksPasswords) : IsHttp && !HttpAuth.ChecksPasswords;
 

@@ -19,6 +19,24 @@ public sealed class ReviewTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
+    [InlineData("a.example München.example", "A.example", "xn--mnchen-3ya.example", "")]
+    [InlineData("a.example b.example", "", "b.example", "")]
+    [InlineData("a.example", "a.example", "b.example", "Directory:Store:Domains: add b.example")]
+    [InlineData("a.example b.example c.example", "a.example", "b.example", "Routing:Stores: no store has c.example in its Domains")]
+    public void A_domain_that_only_one_of_the_two_lists_has_is_a_warning(string local, string atDefault, string atOther, string warning)
+    {
+        var config = new ProxyConfig();
+        config.Directory.Provider = "store";
+        config.Directory.Store.Domains = [.. local.Split(' ')];
+        config.Routing.Mode = Routing.RoutingMode.Static;
+        config.Routing.DefaultStore = "one";
+        config.Routing.Stores.Add(new() { Id = "one", Domains = [.. atDefault.Split(' ', StringSplitOptions.RemoveEmptyEntries)] });
+        config.Routing.Stores.Add(new() { Id = "two", Domains = [atOther] });
+
+        Assert.Equal(warning, DomainReview.Find(config).SingleOrDefault("").Split(',')[0]);
+    }
+
+    [Theory]
     [InlineData("proxy.json", "tls.crt", "Tls:Certificate")]
     [InlineData("proxy.json", "proxy-client.crt", "Stores:Tls:ClientCertificate")]
     [InlineData("store.json", "tls.crt", "Tls:Certificate")]

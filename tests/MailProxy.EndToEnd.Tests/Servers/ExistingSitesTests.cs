@@ -10,7 +10,7 @@ namespace MailProxy.EndToEnd.Tests.Servers;
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class ExistingSitesTests
 {
-    [Theory, InlineData("passwords"), InlineData("split"), InlineData("standby"), InlineData("domains"), InlineData("balancers")]
+    [Theory, InlineData("passwords"), InlineData("split"), InlineData("standby"), InlineData("domains"), InlineData("balancers"), InlineData("hoster")]
     public async Task The_proxies_fit_what_a_site_has(string part)
     {
         ForeignProgram.Require("dovecot", "postfix", "saslpasswd2", "haproxy", "keepalived", "curl", "python3", "openssl", "unshare", "nsenter", "ip");

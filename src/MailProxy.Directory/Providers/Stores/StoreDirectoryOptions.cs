@@ -9,8 +9,14 @@ public sealed class StoreDirectoryOptions
     /// </summary>
     public List<string> Domains { get; set; } = [];
 
-    /// <summary>Domain that is added to a name without one. Empty: such a name is tried as it is, if Domains is empty too.</summary>
+    /// <summary>Domain that is added to a name without one. Empty: such a name is tried as it is, if Domains is empty too, or with ShortNames.</summary>
     public string DefaultDomain { get; set; } = "";
+
+    /// <summary>
+    /// Try login names without a domain, such as web1p1, as they are. Leave this off if a store also knows such an account
+    /// by its address, because a lock or a hold covers only one name.
+    /// </summary>
+    public bool ShortNames { get; set; }
 
     public IEnumerable<string> Validate(string path)
     {
@@ -22,6 +28,11 @@ public sealed class StoreDirectoryOptions
         if (DefaultDomain.Length == 0)
         {
             yield break;
+        }
+
+        if (ShortNames)
+        {
+            yield return $"{path}:{nameof(ShortNames)}: {nameof(DefaultDomain)} completes each name without a domain. Set only one of the two.";
         }
 
         if (AddressName.ParseDomain(DefaultDomain) is null)

@@ -115,6 +115,7 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
 
         // Dovecot reads alice*admin as a login to alice's mailbox, which would pass her hold, her lock and her place.
         var isValid = AddressName.Parse(name, defaultDomain: "") is not null && !name.Contains('*', StringComparison.Ordinal);
-        return isValid && (_domains.IsEmpty || _domains.HasDomainOf(name)) ? name : null;
+        var isAllowedShort = options.ShortNames && !name.Contains('@', StringComparison.Ordinal);
+        return isValid && (isAllowedShort || _domains.IsEmpty || _domains.HasDomainOf(name)) ? name : null;
     }
 }

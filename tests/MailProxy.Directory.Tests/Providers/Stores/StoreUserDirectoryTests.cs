@@ -52,6 +52,20 @@ public sealed class StoreUserDirectoryTests
         Assert.Equal(("sales@example.org", mailbox), (user.Name, user.Mailbox));
     }
 
+    [Theory]
+    [InlineData(true, "web1p1", "web1p1")]
+    [InlineData(true, "web1p1@example.net", null)]
+    [InlineData(false, "web1p1", null)]
+    public async Task A_name_without_a_domain_is_tried_only_on_request_and_gets_no_mail(bool shortNames, string name, string? triedAs)
+    {
+        await using var directory = new StoreUserDirectory(new() { Domains = ["example.org"], ShortNames = shortNames }, AcceptAsync, "+");
+
+        await directory.AuthenticateAsync(new(name, "", new Secret([1]), "PLAIN", "imap", null, true), CancellationToken.None);
+
+        Assert.Equal(triedAs, _tried.SingleOrDefault());
+        Assert.Equal(LookupOutcome.NotOurDomain, (await directory.LookUpAsync(name, CancellationToken.None)).Outcome);
+    }
+
     [Theory, InlineData("store", "static", 1), InlineData("static", "store", 0)]
     public void A_provider_that_the_stores_would_hide_is_an_error(string first, string second, int errors)
     {
