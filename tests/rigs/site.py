@@ -26,6 +26,7 @@ class Site:
     """Its servers are on loopback. To put two on one host, give them the same entry in `addresses`."""
 
     own_address = "127.0.0.1"
+    certificate_days = 2
     _subnet = "127.0.0"
     _first_host = 10
     _server_namespaces: tuple[str, ...] = ("--mount", "--pid")
@@ -42,11 +43,11 @@ class Site:
 
     def open(self) -> None:
         self.folder.chmod(0o755)
-        authority = self.folder / "ca"
+        authority, days = self.folder / "ca", self.certificate_days
         addresses = [f"IP:{self._subnet}.{number}" for number in range(1, 60)]
-        certificates.issue(authority, "Test CA")
-        certificates.issue(self.folder / "tls", "store", "DNS:store", *addresses, authority=authority)
-        certificates.issue(self.folder / "client", MASTER_USER, f"DNS:{MASTER_USER}", authority=authority)
+        certificates.issue(authority, "Test CA", days=days)
+        certificates.issue(self.folder / "tls", "store", "DNS:store", *addresses, authority=authority, days=days)
+        certificates.issue(self.folder / "client", MASTER_USER, f"DNS:{MASTER_USER}", authority=authority, days=days)
         self.write("master.password", MASTER_PASSWORD, 0o600)
         self.write("doveadm.password", "password-of-doveadm", 0o600)
         self.cleanup.enter_context(dns.serving(self.own_address, self.dns_records))

@@ -89,9 +89,13 @@ class Author:
         rules, pick = self._choices.rules, self._chance.choice
         if self._choices.server == "cyrus":
             yield [self._login(the.ALICE, "pop3")] * 2
+        if self._choices.provider == "file" and self._choices.login == "password":
+            yield [Burst([self._login(the.STALE, pick(self._reading))] * 8, 0.1)]
         if "suspension" in rules:
-            reading, other = self._login(the.DEBTOR, pick(self._reading)), self._login(the.DEBTOR, self._protocols[-1])
-            yield [other, the.User(the.DEBTOR, is_suspended=True), other, Burst([reading] * 12, 0.1)]
+            # Submission comes first, while the proxy's cache has heard of no refusal.
+            logins = [self._login(the.DEBTOR, protocol) for protocol in reversed(self._protocols)]
+            retry = pick([login for login in logins if not login.recipients])
+            yield [logins[0], the.User(the.DEBTOR, is_suspended=True), *logins, Burst([retry] * 12, 0.1)]
         if "password-change" in rules:
             old = self._login(the.FORGETFUL)
             yield [old, the.User(the.FORGETFUL, the.NEW_PASSWORD), old, self._login(the.FORGETFUL, password=the.NEW_PASSWORD)]
@@ -166,7 +170,6 @@ class Author:
             yield self._login(the.UNLISTED)
         if choices.provider == "file" and choices.login == "password":
             yield self._login(the.GHOST, pick(self._reading))
-            yield self._login(the.STALE, pick(self._reading))
         if choices.mail == "none":
             return
         for name in the.ALICE, the.UNKNOWN, "Bob@Example.ORG", f"{_LONG_SRS}@{the.DOMAIN}", the.DEBTOR, the.UNLISTED, the.GHOST:

@@ -42,9 +42,12 @@ def require_same_rows_as_manual() -> None:
     require(printed == list(ROWS), f"docs/differences.md has the rows {printed}, but the test has {list(ROWS)}")
 
 
+def is_routed(address: str) -> bool:
+    return bool(re.search("[%!@].*@", address))
+
+
 def _routed(case: Difference) -> bool:
-    is_routed = bool(re.search("[%!@].*@", case.recipient))
-    return is_routed and case.proxy_says("RCPT", Verdict.REFUSED, Verdict.UNKNOWN_USER)
+    return is_routed(case.recipient) and case.proxy_says("RCPT", Verdict.REFUSED, Verdict.UNKNOWN_USER)
 
 
 def _relaying(case: Difference) -> bool:
@@ -75,6 +78,11 @@ def _not_in_file(case: Difference) -> bool:
     if case.attempt.user == the.UNLISTED:
         return case.proxy_says("login", Verdict.WRONG_PASSWORD)
     return case.recipient == the.UNLISTED and case.proxy_says("RCPT", Verdict.UNKNOWN_USER)
+
+
+def _long_local_part(case: Difference) -> bool:
+    is_long = len(case.recipient.rpartition("@")[0]) > 64
+    return is_long and case.choices.provider == "file" and case.proxy_says("RCPT", Verdict.UNKNOWN_USER)
 
 
 def _disabled_in_file(case: Difference) -> bool:
@@ -112,6 +120,7 @@ ROWS: dict[str, Callable[[Difference], bool]] = {
     "Brute force": _brute_force,
     "Login name with `*`": _asterisk,
     "Not in the users' file": _not_in_file,
+    "Local part above 64 bytes": _long_local_part,
     "Disabled in the users' file": _disabled_in_file,
     "Only the store refuses": _only_in_file,
     "Sending without IMAP": _no_imap,

@@ -28,7 +28,7 @@ class Proxy:
 
     def start(self) -> None:
         site = self._site
-        certificates.issue(site.folder / "proxy", "mail.example.org", "DNS:mail.example.org", days=300, is_leaf=True)
+        certificates.issue(site.folder / "proxy", "mail.example.org", "DNS:mail.example.org", days=site.certificate_days, is_leaf=True)
         site.write("admin.token", "token-of-the-operator-of-this-site", 0o600)
         site.write("proxy.json", json.dumps(self._configuration()))
         self._write_users()

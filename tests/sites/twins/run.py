@@ -4,10 +4,10 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 
-from rigs import certificates, namespaces
+from rigs import namespaces
 from rigs.checks import require
 from rigs.processes import shell, tree
-from rigs.site import MASTER_USER, BridgedSite
+from rigs.site import BridgedSite
 
 from . import population as the
 from .actions import Action, Attempt, Author, Burst
@@ -22,17 +22,13 @@ _LOOPBACK = "127.0.0.1"
 class TwinSite(BridgedSite):
     """A server at 127.0.0.1 shares the proxy's machine. The script has the addresses of all clients."""
 
+    certificate_days = 300  # `status` warns of a certificate that expires soon.
+
     def open(self) -> None:
         super().open()
         for network in the.CLIENT_NETWORKS:
             shell(f"ip route add local {network} dev lo")
         self.dns_records |= the.DNS_RECORDS
-        # `status` would warn of the site's short-lived certificates.
-        authority = self.folder / "ca"
-        certificates.issue(authority, "Test CA", days=300)
-        addresses = [f"IP:{self.address_of(name)}" for name in the.OUTSIDE]
-        certificates.issue(self.folder / "tls", "store", *addresses, authority=authority, days=300)
-        certificates.issue(self.folder / "client", MASTER_USER, f"DNS:{MASTER_USER}", authority=authority, days=300)
 
     def way_to(self, name: str) -> list[str]:
         return [] if self.address_of(name) == _LOOPBACK else super().way_to(name)

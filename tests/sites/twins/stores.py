@@ -67,6 +67,9 @@ class Dovecot(Store):
     def change(self, user: the.User) -> None:
         self.users[user.name] = user
         dovecot.write_accounts(self.site, self.name, self._accounts(), self.choices.version)
+        if user.is_suspended:
+            # The MTAs ignore nologin.
+            self.site.write(f"{self.name}/etc/deny.smtp", f"{user.name}:\n")
         written = int(time.time())
         wait_for("the next second, in which Dovecot looks at the file again", lambda: int(time.time()) > written)
 
@@ -112,6 +115,9 @@ class Dovecot(Store):
         yield f"login_trusted_networks = {self.proxy}"
         if self.choices.uses_proxy_protocol:
             yield f"haproxy_trusted_networks = {self.proxy}"
+            if self.choices.is_same_machine and self.choices.version == "2.3":
+                # After the PROXY header, it sees a remote client without TLS.
+                yield "disable_plaintext_auth = no"
             listeners = [("imap-login", "imap", 143), ("pop3-login", "pop3", 110), ("managesieve-login", "sieve", 4190),
                          ("lmtp", "proxies", _LMTP_PORT_WITH_PROXY_PROTOCOL)]
             for service, name, port in listeners:
