@@ -79,6 +79,13 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         {
             var asked = await ExchangeAsync(store, "D", "CAPABILITY\r\n", cancellationToken);
             learnt = asked.Capabilities;
+
+            // Courier accepts the password of a disabled account, and then ends the session.
+            if (asked.Verdict is { Status: "BYE" })
+            {
+                return Refused(asked.Verdict, "", null);
+            }
+
             if (asked.Verdict is not { Status: "OK" } || learnt is null)
             {
                 return StoreFault(asked.Verdict, "CAPABILITY after login");

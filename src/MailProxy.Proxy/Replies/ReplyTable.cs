@@ -31,6 +31,12 @@ internal static partial class ReplyTable
         // Dovecot's mail_max_userip_connections, which 2.3 reports as an outage. Cyrus's maxlogins_per_user has no code.
         new(AnyLogin & ~Pop3Name, "*", Limit with { ProvesPassword = true }, "connections from user+IP exceeded|Too many open connections"),
 
+        // Courier's options disableimap and disablepop3. Cyrus's cyr_deny, whose POP3 reply has the operator's text.
+        new(AnyLogin, "BYE|-ERR", Account, "access disabled for this account"),
+        new(ImapLogin, "NO", Account with { MayBeProvoked = true }, "Login failed: authorization failure|Login failed: account disabled"),
+        new(Pop3Login, "-ERR SYS/TEMP", Server, "maildrop", "Cyrus"),
+        new(Pop3Login, "-ERR SYS/TEMP", AccountForNow with { MayBeProvoked = true }, greeting: "Cyrus"),
+
         // RFC 5530 3, RFC 2449 8.1 and RFC 5248 2.4, as Dovecot and Cyrus use them. Postfix: smtpd_client_auth_rate_limit.
         new(AnyLogin, "NO LIMIT|-ERR IN-USE|-ERR LOGIN-DELAY", Limit),
         new(SmtpLogin, "450 4.7.1", Limit),
@@ -49,7 +55,6 @@ internal static partial class ReplyTable
         // Zimbra's POP3, and the texts of Cyrus SASL.
         new(AnyLogin, "NO|-ERR", AccountForNow with { MayBeProvoked = true }, "account is having maintenance"),
         new(AnyLogin, "NO|-ERR", Expired with { MayBeProvoked = true }, "password has expired|passphrase expired"),
-        new(ImapLogin, "NO", Account with { MayBeProvoked = true }, "Login failed: account disabled"),
 
         // In POP3 and ManageSieve, Dovecot has one code for all. Words that are not its own are an account's reason.
         new(Pop3Login | SieveLogin, "-ERR AUTH|NO", Credentials, "Authentication failed", Dovecot),

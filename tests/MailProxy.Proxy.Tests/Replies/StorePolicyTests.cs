@@ -61,6 +61,7 @@ public sealed class StorePolicyTests : IAsyncDisposable
     [InlineData("file", "NO [CONTACTADMIN] Unpaid", 10, "NO [CONTACTADMIN] Unpaid", true)]
     [InlineData("file", "NO [AUTHENTICATIONFAILED] No", 2, "NO [UNAVAILABLE] *", false)]
     [InlineData("file", "NO [AUTHENTICATIONFAILED] No", 10, "NO [UNAVAILABLE] *", true)]
+    [InlineData("store", "OK in\r\n* BYE IMAP access disabled for this account.", 1, "NO [CONTACTADMIN] IMAP access disabled *", false)]
     [InlineData("store", "NO Too many open connections", 1, "NO [LIMIT] Too many open connections", false)]
     [InlineData("store", "NO [UNAVAILABLE] Later", 10, "NO [UNAVAILABLE] *", false)]
     [InlineData("file", "NO [UNAVAILABLE] Later", 1, "NO [UNAVAILABLE] *", true)]

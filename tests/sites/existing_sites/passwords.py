@@ -52,8 +52,7 @@ def start_servers(site: Cluster) -> list[dict]:
         access.append({
             "Store": name, "Authorities": f"{name}.crt", "CertificateName": f"imap.{name}.example",
             "MasterUser": f"admin-{name}", "MasterPasswordFile": f"{name}.password"})
-    # Debian allows one POP3 login per minute, and the proxy's check of the password uses it up.
-    cyrus.start(site, "cyrus", {"carol@c.example": "three"}, cyrus.manual_lines() + "popminpoll: 0")
+    cyrus.start(site, "cyrus", {"carol@c.example": "three"}, cyrus.manual_lines())
     site.register("cyrus", PORTS)
     postfix.start(site, "relay", Policy(mailboxes=["far@example.net"]))
     for domain, store in STORES.items():

@@ -47,7 +47,14 @@ public sealed class OperatorLogin(IMailTransport transport, StoreLegOptions opti
                 _ => new Imap.ImapStoreDialogue(tellClientAddress: false),
             };
             var answer = await dialogue.LogInAsync(new ProtocolConnection(connection), leg, cancellationToken);
-            return answer.IsDone ? connection : throw new IOException(answer.Reason);
+            if (answer.IsDone)
+            {
+                return connection;
+            }
+
+            // Dovecot hangs up after a master login for a user whom its userdb lacks.
+            var mayLackUser = method == StoreLoginMethod.Master && answer.Failure == ProxyFailure.StoreProtocolError;
+            throw new IOException(mayLackUser ? $"{answer.Reason}; check that this store has the user, and look into its log" : answer.Reason);
         }
         catch
         {
