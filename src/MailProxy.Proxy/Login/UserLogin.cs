@@ -109,7 +109,10 @@ internal sealed class UserLogin(
 
         // A timeout at the store must not cancel the token with which the directory was asked.
         var ofSession = deadline;
-        using var ofCheck = new SessionDeadline(services.Deadlines, services.Settings.Limits.PreLogin, CancellationToken.None, ofSession.Token);
+        using var ofCheck = new SessionDeadline(services.Deadlines, services.Settings.Limits.PreLogin, CancellationToken.None, ofSession.Token)
+        {
+            Outer = ofSession,
+        };
         deadline = ofCheck;
         try
         {

@@ -83,8 +83,12 @@ internal sealed class MailTrail(SessionContext session, RelayServices services)
         services.Metrics.Settled(session.Listener.Name, fate);
         if (services.Traffic is { } traffic)
         {
-            var end = new MailEnd(fate, recipient, delivery, fault, store, detail, session.User, transaction.HasMessage);
-            MailFaults.Count(traffic, end with { ClientAddress = session.Client?.Address }, now);
+            var end = new MailEnd(fate, recipient, delivery, fault, store, detail, session.User, transaction.HasMessage)
+            {
+                ClientAddress = session.Client?.Address,
+                LmtpSender = session.Listener.Protocol == MailProtocol.Lmtp ? transaction.Envelope.Sender : null,
+            };
+            MailFaults.Count(traffic, end, now);
         }
 
         // Only a stranger's flood is left out: guessed addresses, and probes that send no message.

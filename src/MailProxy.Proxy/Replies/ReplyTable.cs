@@ -29,7 +29,9 @@ internal static partial class ReplyTable
     private static readonly ReplyRow[] Rows =
     [
         // Dovecot's mail_max_userip_connections, which 2.3 reports as an outage. Cyrus's maxlogins_per_user has no code.
-        new(AnyLogin & ~Pop3Name, "*", Limit with { ProvesPassword = true }, "connections from user+IP exceeded|Too many open connections"),
+        new(ImapLogin, "NO UNAVAILABLE|NO LIMIT", Limit with { ProvesPassword = true }, "Maximum number of connections from user+IP exceeded"),
+        new(ImapLogin, "NO", Limit with { ProvesPassword = true }, "Too many open connections ("),
+        new(AnyLogin, "*", Limit, "connections from user+IP exceeded|Too many open connections"),
 
         // Courier's options disableimap and disablepop3. Cyrus's cyr_deny, whose POP3 reply has the operator's text.
         new(AnyLogin, "BYE|-ERR", Account, "access disabled for this account"),
@@ -65,6 +67,10 @@ internal static partial class ReplyTable
         new(AnyLogin & ~Pop3Name, "NO|NO AUTHENTICATIONFAILED|-ERR|-ERR AUTH|535*", Credentials),
         new(AnyLogin, "*", Proxy),
 
+        // Postfix and Exim with a full disk. Postfix without a table or a policy service, which an odd sender can cause too.
+        new(AnyMail, "452*", Server, "Insufficient system storage|Space shortage"),
+        new(AnyMail, "* 4.3.0|* 4.3.1|* 4.3.2|* 4.3.5", Server with { MayBeProvoked = true }, at: Mta),
+
         // Postfix and Exim report a refused client or sender only at RCPT. Unless they were told, the client is the proxy.
         new(AnyMail, "*", Proxy, AboutClient, at: UntoldMta),
         new(AnyMail, "*", Sender, AboutClient, at: ToldMta),
@@ -73,9 +79,9 @@ internal static partial class ReplyTable
         // RFC 3463 3.2, and RFC 7372 3 for SPF, DKIM and reverse DNS.
         new(AnyMail, "* ?.1.7|* ?.1.8|* ?.7.2?", Sender),
 
-        // Postfix, Exim and Exchange do not take this domain, or XCLIENT, or mail without TLS or a login.
+        // Postfix, Exim and Exchange do not take this domain, XCLIENT, a PROXY header, or mail without TLS or a login.
         new(RcptTo, "*", Proxy, "Relay access denied|relay not permitted|Unable to relay"),
-        new(Identity, "*", Proxy, "insufficient authorization|not from trusted IP"),
+        new(Identity, "*", Proxy, "insufficient authorization|not from trusted IP|synchronization"),
         new(AnyMail, "530*", Proxy),
 
         // RFC 3463 3.3 to 3.7. x.5.3 is for too many recipients. Dovecot's 4.2.0 may be a full disk.
@@ -102,10 +108,9 @@ internal static partial class ReplyTable
         new(RcptTo, "550|551|553", Policy, "sender|listed|black|block|spam|HELO|reverse"),
         new(RcptTo, "550|551|553", Recipient, "unrouteable|unknown|user|mailbox|recipient|account|address|not found|not exist"),
 
-        // Postfix without a table or a policy service. An odd address, or a sender's slow DNS, can cause the same.
-        new(AnyMail, "* 4.3.1|* 4.3.2", Server),
-        new(AnyMail, "* 4.3.*", Server with { MayBeProvoked = true }, at: Mta),
-        new(Identity | MailFrom, "55*|* 4.7.*", Sender, at: Mta),
+        // Postfix has the same words for a milter that defers and for one that is down.
+        new(AnyMail, "* 4.7.1", Policy, "Service unavailable - try again later"),
+        new(Identity | MailFrom, "550|* ?.7.*", Sender, at: Mta),
         new(AnyMail, "*", Policy, at: Mta),
 
         // Dovecot and Cyrus, for a sender's address that they cannot parse.

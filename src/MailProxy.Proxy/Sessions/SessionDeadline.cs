@@ -49,6 +49,9 @@ internal sealed class SessionDeadline : IDisposable
     /// </summary>
     public SessionContext? Session { get; }
 
+    /// <summary>The deadline of the client's session, if this one is only for a part of its login.</summary>
+    public SessionDeadline? Outer { get; init; }
+
     /// <summary>True if the client has closed its sending side. Most such clients have gone.</summary>
     public bool IsHalfClosed => Volatile.Read(ref _isHalfClosed);
 

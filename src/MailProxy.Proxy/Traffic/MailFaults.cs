@@ -75,6 +75,7 @@ internal static class MailFaults
                 tally.Mail.Add(now, end.Detail, mayBeClient ? end.Client : mailbox, isUserSuspect: mayBeClient);
                 break;
             case ReplySubject.Server or ReplySubject.Proxy when isUnproven:
+            case ReplySubject.Server when meaning.MayBeProvoked && !tally.RefusedMailboxes.AddAndAreMany(now, mailbox):
                 watch.Add(now, end.Detail, end.Client, isUserSuspect: true);
                 break;
             case ReplySubject.Server or ReplySubject.Proxy:
@@ -120,5 +121,9 @@ internal readonly record struct MailEnd(
 {
     public IPAddress? ClientAddress { get; init; }
 
-    public string Client => ClientAddress?.ToString() ?? "";
+    /// <summary>The envelope sender if the mail has come by LMTP, otherwise null.</summary>
+    public string? LmtpSender { get; init; }
+
+    /// <summary>Tells the sources of mail apart. By LMTP, one server of our own passes on everybody's mail.</summary>
+    public string Client => Submitter ?? LmtpSender ?? ClientAddress?.ToString() ?? "";
 }

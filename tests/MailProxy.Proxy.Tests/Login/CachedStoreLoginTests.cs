@@ -61,11 +61,13 @@ public sealed class CachedStoreLoginTests : IAsyncLifetime
         Assert.False(await MaySendAsync());
     }
 
-    [Fact]
-    public async Task A_guess_does_not_take_the_last_good_answer_from_the_user()
+    [Theory]
+    [InlineData("L NO [AUTHENTICATIONFAILED] No")]
+    [InlineData("L NO Login failed: authorization failure")]
+    public async Task A_guess_does_not_take_the_last_good_answer_from_the_user(string refusal)
     {
         _rig.Time.Advance(TimeSpan.FromMinutes(2));
-        _store.Replies["L"] = "L NO [AUTHENTICATIONFAILED] No";
+        _store.Replies["L"] = refusal;
         await (await _rig.SendLoginAsync(MailProtocol.Imap, "guess")).ExpectAsync("a NO *");
         _store.Greeting = "* BYE down";
 

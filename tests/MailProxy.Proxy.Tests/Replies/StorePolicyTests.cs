@@ -80,6 +80,7 @@ public sealed class StorePolicyTests : IAsyncDisposable
     [Theory]
     [InlineData("NO [CONTACTADMIN] Unpaid", "525 5.7.13 Unpaid")]
     [InlineData("NO [ALERT] Unpaid", "454 4.7.0 Unpaid")]
+    [InlineData("NO [UNAVAILABLE] Too many open connections (database)", "421 4.7.0 *")]
     [InlineData("NO [LIMIT] Too busy", "421 4.7.0 Too busy")]
     [InlineData("NO [UNAVAILABLE] Maximum number of connections from user+IP exceeded", "235 *")]
     public async Task A_password_that_is_checked_by_imap_gets_an_answer_in_smtp(string reply, string heard)

@@ -18,18 +18,17 @@ internal sealed class RefusedUsers(DirectoryCacheOptions options, byte[] hashKey
     public void Note(AuthenticationRequest request, AuthenticationResult result)
     {
         var name = result.RefusedName ?? result.User?.Name ?? request.AuthenticationId;
-        var isOfPassword = result.Outcome is AuthenticationOutcome.WrongPassword or AuthenticationOutcome.Expired;
-        if (result.Outcome is AuthenticationOutcome.Disabled or AuthenticationOutcome.NoSuchUser)
-        {
-            _hasAny = true;
-            _accounts.AddOrUpdate(name, time.GetTimestamp());
-        }
-        else if (isOfPassword || result.StoreFault is { MayBeWrongPassword: true })
+        if (result.Outcome is AuthenticationOutcome.WrongPassword or AuthenticationOutcome.Expired || result.StoreFault is { MayBeWrongPassword: true })
         {
             // Only this password ends. Otherwise anybody's guess would take the last good answer from the user.
             _hasAny = true;
             _passwords.AddOrUpdate(VerdictKey.OfPassword(hashKey, name, request.Secret), time.GetTimestamp());
             _mistaken.AddOrUpdate(name, time.GetTimestamp());
+        }
+        else if (result.Outcome is AuthenticationOutcome.Disabled or AuthenticationOutcome.NoSuchUser)
+        {
+            _hasAny = true;
+            _accounts.AddOrUpdate(name, time.GetTimestamp());
         }
     }
 

@@ -65,7 +65,7 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
 
         var result = request.StoreLogin is { } login ? await login.TryAsync(UserOf(name)) : null;
         result ??= await check(UserOf(name), request, cancellationToken);
-        if (result is { Outcome: AuthenticationOutcome.Disabled, IsLocked: false })
+        if (result is { Outcome: AuthenticationOutcome.Disabled, StoreFault.MayBeWrongPassword: false })
         {
             _suspended.AddOrUpdate(name, result);
         }

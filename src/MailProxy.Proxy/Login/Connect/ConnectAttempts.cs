@@ -42,6 +42,8 @@ internal sealed class ConnectAttempts(
 
     public SessionDeadline Deadline => deadline;
 
+    private SessionDeadline OfSession => deadline.Outer ?? deadline;
+
     /// <summary>The address that the session is trying, or null before the first attempt.</summary>
     public EndpointHealth? Endpoint { get; private set; }
 
@@ -70,11 +72,11 @@ internal sealed class ConnectAttempts(
     /// <param name="isNeedless">Is called from other threads during the wait.</param>
     public async Task<FailureReport?> WaitForTurnAsync(ConnectionContext client, Func<bool> isNeedless)
     {
-        var asker = new Asker(key, (deadline.Session?.Client ?? client.RemoteEndPoint as IPEndPoint)?.Address);
+        var asker = new Asker(key, (OfSession.Session?.Client ?? client.RemoteEndPoint as IPEndPoint)?.Address);
         for (var began = _begun; Coming is { } endpoint; _next++)
         {
             var turn = await health!.Queues.WaitAsync(
-                node, endpoint, asker, limits.StoreLogin - time.GetElapsedTime(began), () => deadline.IsHalfClosed || isNeedless(), deadline.Token);
+                node, endpoint, asker, limits.StoreLogin - time.GetElapsedTime(began), () => OfSession.IsHalfClosed || isNeedless(), deadline.Token);
             await client.ReturnHomeAsync();
             (_turn, _begun) = (turn ?? default, time.GetTimestamp());
             if (turn is not null)
@@ -84,7 +86,7 @@ internal sealed class ConnectAttempts(
 
             if (!endpoint.IsDown)
             {
-                var why = deadline.IsHalfClosed ? "the client left before its turn" : $"no turn within {time.GetElapsedTime(began).TotalSeconds:0} s";
+                var why = OfSession.IsHalfClosed ? "the client left before its turn" : $"no turn within {time.GetElapsedTime(began).TotalSeconds:0} s";
                 return new(ProxyFailure.StoreUnreachable, $"it is busy with other logins or mail: {why}", null) { Store = node.Id };
             }
         }
