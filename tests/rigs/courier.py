@@ -9,6 +9,10 @@ from .site import VMAIL, Site
 PORTS = {"imaps": "993", "pop3s": "995"}
 
 
+def manual_lines() -> str:
+    return blocks("stores.md", "Courier")[0]
+
+
 def manual_commands() -> str:
     """They give each user the proxies' password."""
     return blocks("stores.md", "Courier", "sh")[0]

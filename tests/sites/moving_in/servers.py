@@ -65,7 +65,7 @@ class MovingSite(Site):
 
     def courier(self, name, users, login="common"):
         """Starts Debian's Courier, whose users get the proxies' password by the commands of docs/stores.md."""
-        courier.start(self, name, dict.fromkeys([*users, MASTER_USER], PASSWORD), commands=courier.manual_commands())
+        courier.start(self, name, dict.fromkeys([*users, MASTER_USER], PASSWORD), courier.manual_lines(), courier.manual_commands())
         self.register(name, courier.PORTS | {"login": login})
 
     def reference(self, name, **store):
