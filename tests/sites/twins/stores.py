@@ -165,7 +165,7 @@ class Cyrus(Store):
 
 class Courier(Store):
     def start(self) -> None:
-        courier.start(self.site, self.name, self._passwords(), "MAXPERIP=40")
+        courier.start(self.site, self.name, self._passwords(), courier.manual_lines())
 
     def change(self, user: the.User) -> None:
         field = "options=disableimap=1,disablepop3=1" if user.is_suspended else f"systempw=$(openssl passwd -6 {user.password})"
