@@ -14,7 +14,7 @@ public sealed class TestScriptTests : IDisposable
     {
         System.IO.Directory.CreateDirectory(_checkout.File("tests", "tools"));
         System.IO.Directory.CreateDirectory(_checkout.File("bin"));
-        foreach (var script in new[] { "run", "install", "tools/count" })
+        foreach (var script in new[] { "run", "install", "tools/count", "tools/default-signals" })
         {
             File.Copy(ShippedFile.Path("tests", script), _checkout.File("tests", script));
         }
