@@ -28,8 +28,8 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
 
         // XCLIENT is not sent with implicit TLS, where Dovecot 2.3 sometimes does not read the command after XCLIENT until more
         // data arrives. In a test without this proxy, up to a quarter of the logins with implicit TLS hung. None of the logins with STARTTLS hung.
-        if (offers.Has("XCLIENT") && tellClientAddress && leg is { Client: not null, Node.Tls: not StoreTlsMode.Implicit }
-            && StoreXclient.IsPrivate(store.Connection)
+        var mayTell = leg.UpgradeWith is not null || (leg.Node.Tls == StoreTlsMode.None && StoreXclient.IsPrivate(store.Connection));
+        if (offers.Has("XCLIENT") && tellClientAddress && leg.Client is not null && mayTell
             && await IdentifyAsync(store, leg, offers, cancellationToken) is { } refused)
         {
             return refused;

@@ -142,7 +142,7 @@ public abstract class SubmissionRulesSuite(RigTransport on)
     [Theory]
     [InlineData("250 OK", "250 2.1.5 *")]
     [InlineData("451 4.3.0 not now", "451 4.4.0 *")]
-    [InlineData("550 5.7.1 not from you", "554 5.0.0 *")]
+    [InlineData("550 5.7.1 not from you", "554 5.7.1 *")]
     public async Task A_relay_with_pipelining_gets_mail_and_the_first_recipient_together(string mail, string verdict)
     {
         await using var rig = new ProxyRig(on);
