@@ -13,6 +13,7 @@ public sealed class SlowestFirst : ITestCollectionOrderer
     // Parts of the names of collections and test classes.
     private static readonly string[] Slow =
     [
+        ".ExistingSitesTests",
         "MoveChaosCollection", nameof(DevClusterCollection), nameof(ClientsCollection), nameof(MovesCollection), ".RollingUpgradeTests", ".Tests.Dovecot.",
         ".Tests.Installed.", ".Tests.OtherStores.", ".Tests.Many.", ".Tests.Package.",
         ".EverySettingTests", ".Tests.Operations.",
