@@ -42,6 +42,13 @@ public sealed class RefusalTests
         Assert.Equal(WhyCause.None, Diagnose(Alice with { Refused = [login with { LoggedIn = Now.AddSeconds(1) }] }).Cause);
     }
 
+    [Theory, InlineData("user_disabled"), InlineData("store_temporary_failure")]
+    public void A_stores_refusal_of_the_account_is_not_said_to_be_over(string reason)
+    {
+        var login = new AdminRefused(Now, Now, 1, "imap", "192.0.2.1:5", "alice", reason, "Unpaid", null, "s") { Code = "refused_by_store" };
+        Assert.Equal("The store has refused the account (Unpaid)", RefusalReason.Of(login).Text);
+    }
+
     [Theory]
     [InlineData("address_blocked", "other words", " --client 192.0.2.1")]
     [InlineData("other", "too many wrong passwords from this address", "")]

@@ -17,6 +17,9 @@ public static class AdminCodes
     /// <summary>The directory had disabled the account.</summary>
     public const string Disabled = "disabled";
 
+    /// <summary>The store had refused the account. Only a login shows whether it still does.</summary>
+    public const string RefusedByStore = "refused_by_store";
+
     /// <summary>The proxy refuses the store's certificate.</summary>
     public const string StoreCertificate = "store_certificate";
 

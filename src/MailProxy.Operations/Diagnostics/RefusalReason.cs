@@ -18,6 +18,7 @@ internal static class RefusalReason
             WhyCause.Refused,
             "The store refuses the proxy's own login. If Stores:Login is password, the user's password may be another one at the store; "
             + $"otherwise correct Stores:Login or the store's settings ({login.Detail})"),
+        _ when ProxyCodes.Of(login) == AdminCodes.RefusedByStore => (WhyCause.Refused, $"The store has refused the account ({login.Detail})"),
         "client_tls_failed" => (WhyCause.ClientTls, $"TLS with the mail program fails; it may not accept the proxy's certificate ({login.Detail})"),
         "tls_required" => (WhyCause.ClientTls, "The mail program logs in without TLS, which is refused"),
 

@@ -20,4 +20,7 @@ public enum FailureCause
 
     /// <summary>An operator has locked the user.</summary>
     Locked,
+
+    /// <summary>The store has refused the account, whatever the directory says of it.</summary>
+    RefusedByStore,
 }

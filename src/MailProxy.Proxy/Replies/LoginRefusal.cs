@@ -7,7 +7,11 @@ internal static class LoginRefusal
     public static FailureReport ReportOf(StoreReply reply, string detail)
     {
         var meaning = ReplyTable.Classify(reply);
-        var report = new FailureReport(meaning.Failure ?? FailureOf(meaning), detail, null) { Meaning = meaning };
+        var report = new FailureReport(meaning.Failure ?? FailureOf(meaning), detail, null)
+        {
+            Meaning = meaning,
+            Cause = meaning.Subject == ReplySubject.Account ? FailureCause.RefusedByStore : FailureCause.Other,
+        };
         var text = PrintableText.Of(reply.Text, ImapAlerts.Longest);
         if (meaning.Subject != ReplySubject.Account || text.Length == 0)
         {

@@ -24,7 +24,7 @@ def start_panel(site: Cluster, name: str, trusts_proxies: bool) -> None:
     site.addresses[f"{name}-mta"] = site.address_of(name)
     dovecot_lines = blocks(PAGE, "On each panel")[0] if trusts_proxies else ""
     postfix_lines = blocks("stores.md", "The client's address")[0] if trusts_proxies else ""
-    accounts = [Account(f"alice@{domain}"), Account(login)]
+    accounts = [Account(f"alice@{domain}"), Account(login), Account(f"debtor@{domain}", extra_fields="nologin=y reason=Unpaid")]
     dovecot.start_stock(site, name, accounts, mail_format="maildir", offers_sasl=True, lines=dovecot_lines)
     policy = Policy([f"alice@{domain}"], {f"info@{domain}": f"alice@{domain}"}, dovecot=name, checks_sender_login=True)
     owners = f"smtpd_sender_login_maps = texthash:/etc/postfix/owners, inline:{{shop@{domain}={login}}}\n"
@@ -76,6 +76,9 @@ def run(site: Cluster, options: argparse.Namespace) -> None:
     for domain, _ in PANELS.values():
         use_addresses(domain)
     use_short_name(*PANELS["panel-1"])
+    require("Unpaid" in login_answer("debtor@example.org"), "a suspended user does not hear the reason")
+    _, said = site.run("user", "why", "debtor@example.org")
+    require("The store has refused the account" in said, f"user why does not name the suspension: {said}")
 
     for store in settings.pop("Routing")["Stores"]:
         site.register(store["Id"], {service: str(port) for service, port in store["Ports"].items()})

@@ -88,6 +88,7 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
             FailureCause.NotAllowed => AdminCodes.NotAllowed,
             FailureCause.UnknownUser => AdminCodes.UnknownUser,
             FailureCause.Disabled => AdminCodes.Disabled,
+            FailureCause.RefusedByStore => AdminCodes.RefusedByStore,
             FailureCause.StoreCertificate => AdminCodes.StoreCertificate,
             _ => AdminCodes.Other,
         },
