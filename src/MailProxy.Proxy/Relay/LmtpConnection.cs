@@ -156,8 +156,7 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
     public void NoteIdentity(StoreLeg leg)
     {
         KnowsClient = leg.IsClientTold;
-        KnowsLogin = leg is { IsClientTold: true, TellLogin: not null }
-            && Offers?.Parameters("XCLIENT")?.Contains("LOGIN", StringComparer.OrdinalIgnoreCase) == true;
+        KnowsLogin = leg is { IsClientTold: true, TellLogin: not null } && StoreXclient.Takes(Offers, "LOGIN");
     }
 
     public ReplyMeaning Classify(SmtpReply refusal, ReplyStage stage) => ReplyTable.Classify(StoreReply.Of(stage, refusal) with { Role = Role });

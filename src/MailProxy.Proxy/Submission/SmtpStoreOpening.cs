@@ -76,35 +76,32 @@ internal static class SmtpStoreOpening
     public static async ValueTask<Outcome<SmtpExtensions>> IdentifyAsync(
         ProtocolConnection store, StoreLeg leg, string hello, SmtpExtensions offered, bool tellClientAddress, CancellationToken cancellationToken)
     {
-        if (!tellClientAddress || leg.Client is null || offered.Parameters("XCLIENT") is not { } names || !StoreXclient.IsPrivate(store.Connection))
+        if (!tellClientAddress || leg.Client is null || !StoreXclient.Takes(offered, "ADDR") || !StoreXclient.IsPrivate(store.Connection))
         {
             return offered;
         }
 
         // With a user's home address but without the login, an MTA would apply its blocklists to our own user.
         var isMta = IsStoresMta(leg, hello);
-        if (isMta && leg.TellLogin is not null && !names.Contains("LOGIN", StringComparer.OrdinalIgnoreCase))
+        if (isMta && leg.TellLogin is not null && !StoreXclient.Takes(offered, "LOGIN"))
         {
             return offered;
         }
 
         ClientName? name = null;
-        if (isMta && names.Contains("NAME", StringComparer.OrdinalIgnoreCase))
+        if (isMta && StoreXclient.Takes(offered, "NAME"))
         {
             name = await leg.Smtp!.FindNameAsync();
             await store.Connection.ReturnHomeAsync();
         }
 
-        var said = StoreXclient.OfSmtp(leg, names, name);
-        if (said.Length == 0)
-        {
-            return offered;
-        }
-
+        var said = StoreXclient.OfSmtp(leg, offered.Parameters("XCLIENT")!, name);
         leg.IsClientTold = true;
         await store.SendAsync($"XCLIENT {said}\r\n", cancellationToken);
         var reply = (await ReadAsync(store, cancellationToken)).Value?.Reply;
-        if (reply is not { Code: 220 })
+
+        // Servers that follow the first version of XCLIENT answer 250, and send no greeting.
+        if (reply is not { Code: 220 or 250 })
         {
             return Fault(reply, "XCLIENT", leg, hello);
         }

@@ -141,7 +141,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
     private async ValueTask<FailureReport?> OpenAsync(ProtocolConnection wire, StoreLeg leg, string hello, CancellationToken cancellationToken)
     {
         var opened = await SmtpStoreOpening.OpenAsync(wire, leg, hello, tellClientAddress: false, cancellationToken);
-        leg.OffersXclient = opened.Value?.Has("XCLIENT");
+        leg.OffersXclient = StoreXclient.Takes(opened.Value, "ADDR");
         if (!opened.IsDone || Account is null)
         {
             return opened.Report;

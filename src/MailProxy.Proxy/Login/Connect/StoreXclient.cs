@@ -9,6 +9,9 @@ internal static partial class StoreXclient
     public static bool IsPrivate(ConnectionContext store) =>
         store.Tls() is { IsEncrypted: true } || (store.RemoteEndPoint is IPEndPoint peer && IPAddress.IsLoopback(AddressText.Plain(peer.Address)));
 
+    public static bool Takes(SmtpExtensions? offers, string attribute) =>
+        offers?.Parameters("XCLIENT")?.Contains(attribute, StringComparer.OrdinalIgnoreCase) == true;
+
     /// <summary>Returns the arguments of XCLIENT for SMTP and LMTP, or an empty text if the store accepts none of the attributes.</summary>
     /// <param name="offered">The attributes that the store lists after XCLIENT in its reply to EHLO.</param>
     /// <param name="name">Null if the store is not to learn the client's host name.</param>

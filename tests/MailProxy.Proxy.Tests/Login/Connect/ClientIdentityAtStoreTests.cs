@@ -1,4 +1,7 @@
+using System.Net;
+using MailProxy.Proxy.Login.Connect;
 using MailProxy.Proxy.Tests.Rig;
+using Microsoft.AspNetCore.Connections;
 using Xunit;
 
 namespace MailProxy.Proxy.Tests.Login.Connect;
@@ -28,6 +31,16 @@ public sealed class ClientIdentityAtStoreTests : IAsyncDisposable
         Assert.StartsWith(command, store.Commands.First(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("127.0.0.2", true), InlineData("::1", true), InlineData("::ffff:127.0.0.1", true)]
+    [InlineData("192.0.2.21", false), InlineData("2001:db8::1", false)]
+    public void Without_tls_only_loopback_is_private(string store, bool isPrivate)
+    {
+        var connection = new DefaultConnectionContext { RemoteEndPoint = new IPEndPoint(IPAddress.Parse(store), 143) };
+
+        Assert.Equal(isPrivate, StoreXclient.IsPrivate(connection));
+    }
+
     [Fact]
     public async Task An_mta_learns_the_helo_and_the_host_name_and_only_a_users_own_login()
     {
@@ -43,10 +56,10 @@ public sealed class ClientIdentityAtStoreTests : IAsyncDisposable
         Assert.Equal(2, store.Connections);
     }
 
-    [Fact]
-    public async Task An_mta_that_takes_no_login_does_not_learn_a_users_address()
+    [Theory, InlineData("ADDR"), InlineData("NAME HELO LOGIN")]
+    public async Task An_mta_that_does_not_take_both_address_and_login_learns_nothing_of_a_user(string attributes)
     {
-        var store = await StartMtaAsync("250-store\r\n250 XCLIENT ADDR");
+        var store = await StartMtaAsync($"250-store\r\n250 XCLIENT {attributes}");
 
         await SubmitAsync();
 
@@ -57,7 +70,8 @@ public sealed class ClientIdentityAtStoreTests : IAsyncDisposable
     [InlineData("554 5.7.1 <unknown[127.0.0.1]>: Client host rejected: Access denied", "554 5.7.1 ")]
     [InlineData("421 4.7.0 store Error: too many connections from 127.0.0.1", "451 4.7.1 ")]
     [InlineData("550 5.7.0 Error: insufficient authorization", "451 4.4.0 ")]
-    public async Task An_mta_may_refuse_the_client_at_once(string reply, string heard)
+    [InlineData("250 2.0.0 Ok", "250 ")]
+    public async Task An_mta_may_judge_the_client_at_once(string reply, string heard)
     {
         (await StartMtaAsync(Postfix)).Replies["XCLIENT"] = reply;
 
