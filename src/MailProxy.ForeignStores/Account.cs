@@ -1,3 +1,4 @@
+using MailProxy.Moves.Ledger;
 using MailProxy.Proxy;
 
 namespace MailProxy.ForeignStores;
@@ -5,13 +6,15 @@ namespace MailProxy.ForeignStores;
 /// <summary>One user at one server. Errors name the store.</summary>
 /// <param name="name">The name by which the store knows the user.</param>
 /// <param name="doveadm">Null if the store has none, or the settings name no password for it.</param>
-internal sealed class Account(StoreLogins logins, StoreNode node, string name, Doveadm? doveadm)
+internal sealed class Account(StoreLogins logins, StoreNode node, string name, Doveadm? doveadm, CopyRecordLedger records)
 {
     private HiddenNamespaces? _hidden;
     private KeptSession<ImapClient>? _imap;
     private KeptSession<SieveClient>? _sieve;
 
     public Doveadm? Doveadm => doveadm;
+
+    public CopyRecordLedger Records => records;
 
     public DovecotFiles? Files { get; } = doveadm is null ? null : new(doveadm, name);
 

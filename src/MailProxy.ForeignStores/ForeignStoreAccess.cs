@@ -14,7 +14,11 @@ internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? dovea
 
     public StoreFacts Facts { get; } = new();
 
-    public IForeignCopies Copies => new ForeignCopies(this);
+    public IStoreCopies CopiesAt(MoveContext context, StoreNode store) => new ForeignCopies(this, context, store);
+
+    public async Task<IReadOnlyList<MergeResult>> RestoreAsync(
+        MoveContext context, string user, StoreNode live, IReadOnlyList<IAsyncEnumerable<MailItem>> files, CancellationToken stop) =>
+        await new Restore(await FindAccountAsync(context, live, user, stop), user).RunAsync(files, stop);
 
     public IStoreMover MoverFor(MoveContext context, MoveSettings settings, TextWriter output) => new ForeignMover(this, context, settings, output);
 
@@ -56,13 +60,20 @@ internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? dovea
         return [.. weighed];
     }
 
+    public Task<IReadOnlyList<int>> ListBusyProcessesAsync(MoveContext context, StoreNode store, string address, CancellationToken stop)
+    {
+        var server = store.Servers.FirstOrDefault(one => one.Address == address)
+            ?? throw new MoveException($"{store.Id} has no server with this address any more");
+        return DoveadmOf(context, store.With(store.Health, [server]) with { Address = address }).ListBusyProcessesAsync(stop);
+    }
+
     /// <exception cref="MoveException">No command can log in at this store.</exception>
     public Account AccountOf(MoveContext context, StoreNode store, string user) => logins.NeedsUsersSecret(store)
         ? throw new MoveException(
             $"{store.Id} takes only the user's own password or token, which a move does not have. Give the proxies an account there, and name it in Stores:Access, or register the store with login = master (docs/stores.md). Or give --via COMMAND.")
         : StoreKinds.Of(store) == StoreKind.Dovecot && HasWildcard(user)
         ? throw new MoveException($"doveadm takes * and ? for wildcards, so {user} cannot be moved. Rename this user first.")
-        : new(logins, store, user, TryDoveadm(context, store));
+        : new(logins, store, user, TryDoveadm(context, store), context.Routes.CopyRecords);
 
     /// <param name="user">The canonical name, which the store may not know.</param>
     public async Task<Account> FindAccountAsync(MoveContext context, StoreNode store, string user, CancellationToken stop)

@@ -4,7 +4,7 @@ namespace MailProxy.MoveApi;
 /// <param name="Move">The move that has left the copy.</param>
 /// <param name="Live">The store sets aside what this lacks.</param>
 /// <param name="IsDryRun">Only for an old copy.</param>
-/// <param name="IsInDoubt">For an old copy: true if the live store may have gone back in time, so that no set-aside file may end.</param>
+/// <param name="IsInDoubt">For an old copy: true if the live store may have gone back in time, so that each set-aside file is doubtful.</param>
 public sealed record DeletionRequest(string Move, LiveMail Live, bool IsDryRun = false, bool IsInDoubt = false);
 
 /// <summary>What a store has deleted, or would delete.</summary>
@@ -18,7 +18,11 @@ public sealed record DeletionResult(long Messages, long Octets, long SetAside, l
 /// <summary>The answer to <c>GET /moves/users/{user}/copies</c>: the mail that the store keeps, but does not serve.</summary>
 /// <param name="Old">Null if there is no old copy.</param>
 /// <param name="HasStagedMail">True if a staged copy has a message or a script.</param>
-public sealed record KeptCopies(OldCopySize? Old, bool HasStagedMail);
+public sealed record KeptCopies(OldCopySize? Old, bool HasStagedMail)
+{
+    /// <summary>True while the user's Maildir lags behind the store. Null from stores up to version 1.1.0.</summary>
+    public bool? IsMaildirBehind { get; init; }
+}
 
 /// <param name="Since">The time of the fence. Stores up to commit e2ebe377 recorded none.</param>
 public sealed record OldCopySize(DateTimeOffset? Since, long Messages, long Octets);

@@ -11,4 +11,12 @@ public sealed record LiveMail(string Store, IReadOnlyList<LiveFolder> Folders, I
 
 /// <param name="Name">In Unicode, with <c>/</c> between levels.</param>
 /// <param name="Messages">The <see cref="MailDigest"/> of each UID. It is 0 for a message that is listed, but cannot be read.</param>
-public sealed record LiveFolder(string Name, uint UidValidity, uint UidNext, IReadOnlyDictionary<uint, UInt128> Messages);
+public sealed record LiveFolder(string Name, uint UidValidity, uint UidNext, IReadOnlyDictionary<uint, UInt128> Messages)
+{
+    /// <summary>Stands for the digest of a message whose content was not asked for.</summary>
+    public static UInt128 Unread => UInt128.MaxValue;
+
+    /// <summary>The UIDs that the folder is known to have skipped, or null.</summary>
+    [JsonIgnore]
+    public SkippedUids? Skipped { get; init; }
+}

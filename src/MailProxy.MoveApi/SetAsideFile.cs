@@ -2,7 +2,7 @@ namespace MailProxy.MoveApi;
 
 /// <summary>Describes a file with mail that a move or a purge has set aside.</summary>
 /// <param name="Store">The store at which the mail was deleted.</param>
-/// <param name="Ends">When the file is deleted, because the user has most likely deleted its mail. Null if an operator must decide.</param>
+/// <param name="Ends">When the file is deleted. Null unless a store of version 1.1.0 keeps it.</param>
 public sealed record SetAsideFile(string User, string Store, DateTimeOffset Time, DateTimeOffset? Ends)
 {
     /// <summary>The file's name in its folder.</summary>
@@ -20,4 +20,19 @@ public sealed record SetAsideFile(string User, string Store, DateTimeOffset Time
 
     /// <summary>When its mail was last brought back, or null.</summary>
     public DateTimeOffset? Restored { get; set; }
+
+    /// <summary>One of <see cref="SetAsideCauses"/>. Version 1.1.0 wrote none, and gave deleted mail an end.</summary>
+    public string Cause
+    {
+        get => field ?? (Ends is null ? SetAsideCauses.Unexplained : SetAsideCauses.Deleted);
+        set;
+    }
+
+    /// <summary>True if the file may have the last copy of mail that its user misses.</summary>
+    [JsonIgnore]
+    public bool IsDoubtful => Restored is null && Cause is not (SetAsideCauses.Deleted or SetAsideCauses.Verified);
+
+    /// <summary>True if this file alone is worth a warning. One user may well have emptied all folders.</summary>
+    [JsonIgnore]
+    public bool NeedsDecision => IsDoubtful && Cause != SetAsideCauses.Emptied;
 }

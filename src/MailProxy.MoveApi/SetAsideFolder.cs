@@ -9,8 +9,6 @@ namespace MailProxy.MoveApi;
 /// <param name="floor">The octets that must stay free on the folder's disk.</param>
 public sealed class SetAsideFolder(string folder, long floor, TimeProvider time)
 {
-    public static readonly TimeSpan Keep = TimeSpan.FromDays(30);
-
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const string Draft = ".incomplete";
     private const int MaxNamePart = 80;
@@ -18,15 +16,15 @@ public sealed class SetAsideFolder(string folder, long floor, TimeProvider time)
     public string Folder { get; } = Path.GetFullPath(folder);
 
     /// <summary>Writes a file, which is durable when this returns. Returns null if the items have no message and no script.</summary>
-    /// <param name="isDeletedByUser">True if the file ends after <see cref="Keep"/>.</param>
+    /// <param name="cause">One of <see cref="SetAsideCauses"/>.</param>
     public async Task<SetAsideFile?> WriteAsync(
-        string user, string store, bool isDeletedByUser, IAsyncEnumerable<MailItem> items, CancellationToken stop)
+        string user, string store, string cause, IAsyncEnumerable<MailItem> items, CancellationToken stop)
     {
         var now = time.GetUtcNow();
         var chance = RandomNumberGenerator.GetHexString(6, lowercase: true);
         var name = string.Create(CultureInfo.InvariantCulture, $"{Plain(user)}_{Plain(store)}_{now:yyyyMMdd-HHmmss}-{chance}.tar");
         var path = Path.Combine(Folder, name);
-        var file = At(path, new(user, store, now, isDeletedByUser ? now + Keep : null));
+        var file = At(path, new(user, store, now, Ends: null) { Cause = cause });
         MakeFolder(Folder);
         try
         {
@@ -53,17 +51,11 @@ public sealed class SetAsideFolder(string folder, long floor, TimeProvider time)
     }
 
     /// <summary>Lists the files, oldest first.</summary>
-    public IReadOnlyList<SetAsideFile> List()
-    {
-        try
-        {
-            return [.. Directory.GetFiles(Folder, "*.tar").Select(Read).OrderBy(file => file.Time)];
-        }
-        catch (DirectoryNotFoundException)
-        {
-            return [];
-        }
-    }
+    public IReadOnlyList<SetAsideFile> List() => List("*.tar");
+
+    /// <summary>Lists one user's files, and reads no others.</summary>
+    public IReadOnlyList<SetAsideFile> ListOf(string user) =>
+        [.. List($"{Plain(user)}_*.tar").Where(file => file.User == user)];
 
     /// <summary>Writes a copy of a file, or of a description, from another machine's folder.</summary>
     public void Receive(string name, Action<Stream> write)
@@ -85,17 +77,21 @@ public sealed class SetAsideFolder(string folder, long floor, TimeProvider time)
 
     public void NoteRestored(SetAsideFile file) => Describe(file with { Restored = time.GetUtcNow() });
 
-    /// <summary>Deletes the files whose time has ended, and returns them.</summary>
-    public IReadOnlyList<SetAsideFile> DeleteEnded()
+    /// <summary>Returns the file with its new cause.</summary>
+    public SetAsideFile ChangeCause(SetAsideFile file, string cause)
     {
-        var ended = List().Where(file => file.Ends <= time.GetUtcNow()).ToList();
-        foreach (var file in ended)
-        {
-            File.Delete(file.Path);
-            File.Delete(DescriptionOf(file.Path));
-        }
+        var changed = file with { Cause = cause };
+        Describe(changed);
+        FolderSync.Flush(Folder);
+        return changed;
+    }
 
-        return ended;
+    /// <summary>Deletes a file of this folder, and its description.</summary>
+    public void Delete(SetAsideFile file)
+    {
+        var path = Path.Combine(Folder, Path.GetFileName(file.Name));
+        File.Delete(path);
+        File.Delete(DescriptionOf(path));
     }
 
     private static string Plain(string text) =>
@@ -103,8 +99,15 @@ public sealed class SetAsideFolder(string folder, long floor, TimeProvider time)
 
     private static string DescriptionOf(string path) => Path.ChangeExtension(path, ".json");
 
-    private static SetAsideFile At(string path, SetAsideFile file) =>
-        file with { Name = Path.GetFileName(path), Machine = Environment.MachineName, Path = path };
+    // No file expires, not even one to which version 1.1.0 gave an end.
+    private static SetAsideFile At(string path, SetAsideFile file) => file with
+    {
+        Name = Path.GetFileName(path),
+        Machine = Environment.MachineName,
+        Path = path,
+        Cause = file.Cause,
+        Ends = null,
+    };
 
     private static SetAsideFile Read(string path)
     {
@@ -115,7 +118,7 @@ public sealed class SetAsideFolder(string folder, long floor, TimeProvider time)
         }
         catch (Exception exception) when (exception is JsonException or FileNotFoundException)
         {
-            // A file without its description never ends. Its name is only a hint: each item in it names its user.
+            // A file without its description is doubtful. Its name is only a hint: each item in it names its user.
             var parts = Path.GetFileName(path).Split('_');
             return At(path, new(parts[0], parts.ElementAtOrDefault(1) ?? "", File.GetLastWriteTimeUtc(path), null));
         }
@@ -164,6 +167,18 @@ public sealed class SetAsideFolder(string folder, long floor, TimeProvider time)
         }
 
         FolderSync.Flush(parent);
+    }
+
+    private IReadOnlyList<SetAsideFile> List(string pattern)
+    {
+        try
+        {
+            return [.. Directory.GetFiles(Folder, pattern).Select(Read).OrderBy(file => file.Time)];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
     }
 
     private MailItem Count(MailItem item, SetAsideFile file)

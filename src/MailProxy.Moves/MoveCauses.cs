@@ -1,6 +1,6 @@
 namespace MailProxy.Moves;
 
-/// <summary>The codes by which a dry run sums up what it has found. They are values of <c>--json</c>.</summary>
+/// <summary>The codes of refusals, and of what a dry run has found. They are values of <c>--json</c>.</summary>
 internal static class MoveCauses
 {
     public const string Copy = "copy";
@@ -9,8 +9,10 @@ internal static class MoveCauses
     public const string Login = "login";
     public const string MailAtTarget = "mail-at-target";
     public const string Names = "names";
+    public const string NotCopied = "not-copied";
     public const string NotOwn = "not-own";
     public const string Other = "other";
+    public const string Parted = "parted";
     public const string Path = "path";
     public const string Plugin = "plugin";
     public const string Pop3Ids = "pop3-ids";
@@ -18,10 +20,13 @@ internal static class MoveCauses
     public const string Quota = "quota";
     public const string Rights = "rights";
     public const string RulesFollow = "rules-follow";
+    public const string SameFiles = "same-files";
     public const string Scripts = "scripts";
     public const string Separator = "separator";
+    public const string SetAside = "set-aside";
     public const string Sharing = "sharing";
     public const string Size = "size";
+    public const string StrayBackup = "stray-backup";
 }
 
 /// <summary>Something that a move will not keep, or that the user will notice.</summary>

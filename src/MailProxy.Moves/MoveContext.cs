@@ -20,6 +20,7 @@ internal sealed class MoveContext(
     // move from the wrong store would leave the user's mail behind.
     private readonly RoutingService _routing = new(consul, NullLoggerFactory.Instance, time);
     private SetAsideBook? _setAside;
+    private SavedMail? _saved;
     private bool _isStarted;
 
     /// <summary>The routes of the proxy that runs the command, which spare loading them. Null in a terminal.</summary>
@@ -43,6 +44,8 @@ internal sealed class MoveContext(
     public DeletingSettings Deleting => stores.Deleting;
 
     public SetAsideBook SetAside => LazyInitializer.EnsureInitialized(ref _setAside, () => new(this, caller.Notes));
+
+    public SavedMail Saved => LazyInitializer.EnsureInitialized(ref _saved, () => new(this));
 
     public string Operator => caller.Name;
 
@@ -104,6 +107,10 @@ internal sealed class MoveContext(
         var node = NodeOf(store) ?? throw new MoveException($"Consul lists no store {store}");
         return node.Placement?.Decide(user, pinned, RouteReason.Pin, "").Store ?? node;
     }
+
+    /// <param name="store">At the user's server, if the store has several.</param>
+    public IStoreCopies CopiesAt(StoreNode store) =>
+        StoreKinds.Of(store) == StoreKind.Reference ? new ReferenceCopies(this, store) : Foreign.CopiesAt(this, store);
 
     /// <summary>Returns the names of all users, or null if the directory cannot list them.</summary>
     public async Task<IEnumerable<string>?> ListDirectoryAsync(CancellationToken stop) => (await ReadDirectoryAsync(stop)).Names;

@@ -66,6 +66,9 @@ internal sealed class StaleRecord(MoveContext context)
             throw new MoveException($"{found}. Name a store that has the user's live mail, or if none has, one that takes the user. Nothing was changed.") { IsAboutStaleRecord = true };
         }
 
+        await new OldCopies.StrayBackups(context, report.CopierOutput)
+            .RequireNoneAsync(move.User, store, OldCopies.StrayBackups.ShortTimeout, move, stop);
+
         // The pin comes first. If the command dies here, the record is still there, and the command can be repeated.
         await context.Routes.Pins.ChangeAsync(move.User, pin => PinAfter(move, pin, store), stop);
         await handle.ForgetAsync(restore: false, stop);

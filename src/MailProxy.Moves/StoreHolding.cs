@@ -10,18 +10,7 @@ internal sealed record StoreHolding(string Store, bool? HasLiveMail, string Text
     {
         try
         {
-            var node = context.ServerOf(store, user, null);
-            if (StoreKinds.Of(node) == StoreKind.Reference)
-            {
-                return Of(store, await context.Clients.AskAsync(node, client => client.GetAsync(user, stop)));
-            }
-
-            return await context.Foreign.Copies.FindAsync(context, user, node, stop) switch
-            {
-                null => new(store, false, $"{store} has no mail of the user"),
-                { Since: null } mail => new(store, true, $"{store} has {mail.Messages} messages"),
-                var old => new(store, false, $"{store} has an old copy with {old.Messages} messages"),
-            };
+            return await context.CopiesAt(context.ServerOf(store, user, null)).DescribeAsync(user, stop);
         }
         catch (MoveException exception)
         {
@@ -29,7 +18,15 @@ internal sealed record StoreHolding(string Store, bool? HasLiveMail, string Text
         }
     }
 
-    private static StoreHolding Of(string store, UserMoveState state)
+    /// <param name="copy">What a store without fences has, or null.</param>
+    public static StoreHolding Of(string store, OldCopies.OldCopyFacts? copy) => copy switch
+    {
+        null => new(store, false, $"{store} has no mail of the user"),
+        { Since: null } => new(store, true, $"{store} has {copy.Messages} messages"),
+        _ => new(store, false, $"{store} has an old copy with {copy.Messages} messages"),
+    };
+
+    public static StoreHolding Of(string store, UserMoveState state)
     {
         var staged = state.Staged is null ? "" : ", besides the copy of an unfinished move";
         if (state.Serving == UserServing.Fenced)

@@ -59,17 +59,9 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         await using var connections = stores as IAsyncDisposable;
         await RequirePasswordAtTargetAsync(move, stop);
         var preview = await stores.PreviewAsync(move, stop);
-        if (move.Server is null && context.NodeOf(from) is { HasQueue: true })
+        foreach (var note in StoreNotes.Of(context, move))
         {
-            preview = preview.With(new(
-                MoveCauses.Queue,
-                $"{from} takes mail by SMTP, so its queue can deliver to the old mailbox after the move. "
-                + "Purge only when that queue is empty. 'mailproxy locate --log-in' finds such mail."));
-        }
-
-        if (context.NodeOf(to) is { HasQueue: false } target && !target.Ports.ContainsKey(StoreService.Lmtp))
-        {
-            preview = preview.With(new(MoveCauses.Path, $"{to} registers no port lmtp or smtp, so the proxies would put off all mail for the user."));
+            preview = preview.With(note);
         }
 
         if (move.Server is null && await IsOfStoreAsync(user, stop))

@@ -150,7 +150,7 @@ public sealed class DryRunTests
 
         await rig.DoAsync(Move with { Store = "old", SkipDamaged = true });
 
-        Assert.Null(Assert.Single((await Commands.RigCommands.AskAsync(rig, new SetAsideRequest())).Files).Ends);
+        Assert.True(Assert.Single((await Commands.RigCommands.AskAsync(rig, new SetAsideRequest())).Files).IsDoubtful);
     }
 
     [Fact]
@@ -163,7 +163,7 @@ public sealed class DryRunTests
 
         await rig.RunAsync(new PurgeUserRequest { User = Alice }, default);
 
-        var isSetAside = (await Commands.RigCommands.AskAsync(rig, new SetAsideRequest())).Files.Any(file => file.Ends is null);
+        var isSetAside = (await Commands.RigCommands.AskAsync(rig, new SetAsideRequest())).Files.Any(file => file.IsDoubtful);
         Assert.True(isSetAside || rig.Old.Bodies(Alice) == "a b" || rig.New.Bodies(Alice) == "a b");
     }
 

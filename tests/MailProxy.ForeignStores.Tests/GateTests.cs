@@ -40,7 +40,7 @@ public sealed class GateTests
         var output = await rig.DoAsync(Move);
 
         var file = Assert.Single(Files(rig));
-        Assert.Equal((1, file.Time.AddDays(30)), (file.Messages, file.Ends));
+        Assert.Equal((1, SetAsideCauses.Deleted), (file.Messages, file.Cause));
         Assert.Contains($"{Environment.MachineName}:{file.Path}", output);
         await rig.DoAsync(Restore);
         Assert.Equal("b a", rig.New.Bodies(Alice));
@@ -85,7 +85,7 @@ public sealed class GateTests
         {
             rig.Old.Disk.Delete(Alice, OldCopy.Mark);
             await rig.DoAsync(Move);
-            Assert.Null(Assert.Single(Files(rig)).Ends);
+            Assert.True(Assert.Single(Files(rig)).IsDoubtful);
             await rig.DoAsync(Restore);
         }
 
@@ -106,7 +106,7 @@ public sealed class GateTests
         await rig.DoAsync(Move with { Store = "old" });
 
         Assert.Equal("b", rig.Old.Bodies(Alice));
-        Assert.Equal([(2L, null)], Files(rig).Select(file => (file.Messages, file.Ends)));
+        Assert.Equal([(2L, true)], Files(rig).Select(file => (file.Messages, file.IsDoubtful)));
     }
 
     [Fact]
@@ -235,7 +235,7 @@ public sealed class GateTests
             }
 
             var files = (await Commands.RigCommands.AskAsync(rig, new SetAsideRequest())).Files;
-            Assert.DoesNotContain(files, file => file.Ends is not null);
+            Assert.DoesNotContain(files, file => !file.IsDoubtful);
         }
     }
 
@@ -265,7 +265,7 @@ public sealed class GateTests
         await rig.DoAsync(Move);
 
         var file = Assert.Single((await Commands.RigCommands.AskAsync(rig, new SetAsideRequest())).Files);
-        Assert.Equal((1, ends), (file.Scripts, file.Ends is not null));
+        Assert.Equal((1, ends), (file.Scripts, !file.IsDoubtful));
     }
 
     internal static void SetScript(MemoryStore store, string text) =>

@@ -50,7 +50,7 @@ public sealed class PurgeTests
         if (from == Kind.Reference)
         {
             var file = Assert.Single((await Commands.RigCommands.AskAsync(rig, new Operations.OldCopies.SetAsideRequest())).Files);
-            Assert.Equal((1, null), (file.Scripts, file.Ends));
+            Assert.Equal((1, true), (file.Scripts, file.IsDoubtful));
         }
         else
         {

@@ -94,7 +94,7 @@ public sealed class ReferenceOldCopyTests
         await rig.DoAsync(Move);
 
         var file = Assert.Single((await Commands.RigCommands.AskAsync(rig, new SetAsideRequest())).Files);
-        Assert.Equal((3, null), (file.Messages, file.Ends));
+        Assert.Equal((3, true), (file.Messages, file.IsDoubtful));
     }
 
     [Fact]

@@ -12,12 +12,19 @@ internal sealed class SimulatedStores : IForeignStores, IStoreMover
 {
     private int _moved;
 
-    public IForeignCopies Copies => new SimulatedCopies(Mail);
-
     /// <summary>The store that has each user's mail.</summary>
     public ConcurrentDictionary<string, string> Mail { get; } = new(StringComparer.Ordinal);
 
     public int Moved => Volatile.Read(ref _moved);
+
+    public IStoreCopies CopiesAt(MoveContext context, StoreNode store) => new SimulatedCopies(Mail, store.Id);
+
+    public Task<IReadOnlyList<MergeResult>> RestoreAsync(
+        MoveContext context, string user, StoreNode live, IReadOnlyList<IAsyncEnumerable<MailItem>> files, CancellationToken stop) =>
+        throw SimulatedCopies.NoMail();
+
+    public Task<IReadOnlyList<int>> ListBusyProcessesAsync(MoveContext context, StoreNode store, string address, CancellationToken stop) =>
+        throw SimulatedCopies.NoMail();
 
     /// <summary>Awaited when a user's mail has reached the new store. The user is still on hold.</summary>
     public Func<MoveRecord, Task> Arrived { get; set; } = _ => Task.CompletedTask;

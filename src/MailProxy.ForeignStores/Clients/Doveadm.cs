@@ -80,6 +80,24 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
         return refused is null ? answers : throw NotTaken(refused);
     }
 
+    /// <summary>Returns the pids of doveadm's processes that hold a connection. The one that answers is among them.</summary>
+    public async Task<IReadOnlyList<int>> ListBusyProcessesAsync(CancellationToken stop)
+    {
+        var rows = await RequireAsync("processStatus", new() { ["service"] = new JsonArray("doveadm") }, stop) as JsonArray ?? [];
+        List<int> busy = [];
+        foreach (var row in rows.Where(row => $"{row?["idle_start"]}" is "0" or ""))
+        {
+            if (!int.TryParse($"{row?["pid"]}", NumberStyles.None, CultureInfo.InvariantCulture, out var pid))
+            {
+                throw new MoveException($"{store}: doveadm process status told no pid");
+            }
+
+            busy.Add(pid);
+        }
+
+        return busy.Count > 0 ? busy : throw new MoveException($"{store}: doveadm process status lists no process of doveadm");
+    }
+
     /// <summary>Returns the first errors of the last seconds that Dovecot has logged for a user.</summary>
     /// <param name="onlyLast">True for the newest one alone.</param>
     public async Task<LoggedError> ErrorAsync(string? user, CancellationToken stop, DateTimeOffset? since = null, bool onlyLast = false)

@@ -3,8 +3,8 @@ using MailProxy.Moves.Locating;
 
 namespace MailProxy.ForeignStores.Copies;
 
-/// <inheritdoc/>
-internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
+/// <summary>The users' mail at a store that is reached by IMAP, ManageSieve and perhaps doveadm.</summary>
+internal sealed class ForeignCopies(ForeignStoreAccess access, MoveContext context, StoreNode store) : IStoreCopies
 {
     public static async Task<LiveMail> ReadLiveAsync(Account live, Mailbox mailbox, CancellationToken stop)
     {
@@ -18,97 +18,71 @@ internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
         return new(live.Node.Id, [.. folders], [.. scripts.All.Select(script => script.Digest)]) { IsOldCopy = mailbox.Mark is not null };
     }
 
-    public async Task<OldCopyFacts?> FindAsync(MoveContext context, string user, StoreNode store, CancellationToken stop)
+    public async Task<StoreHolding> DescribeAsync(string user, CancellationToken stop) =>
+        StoreHolding.Of(store.Id, await FindAsync(user, stop));
+
+    public Task<IReadOnlyList<string>?> ListAsync(CancellationToken stop) => Task.FromResult<IReadOnlyList<string>?>(null);
+
+    // Such a store has no fences. Who reads its mail finds the mark of an old copy.
+    public Task RequireServesAsync(string user, CancellationToken stop) => Task.CompletedTask;
+
+    public async Task<OldCopyFacts?> FindAsync(string user, CancellationToken stop)
     {
         var account = await access.FindAccountAsync(context, store, user, stop);
-        var copy = await ReadAsync(account, stop);
+        var copy = await OldCopy.ReadIfAnyAsync(account, stop);
         var hasRecord = copy.Notes.Count > 0;
         return copy.Mail.Count > 0 || hasRecord ? new(copy.Since, copy.Mail.Count, copy.Mail.Sum(mail => mail.Message.Size)) : null;
     }
 
-    public async Task<LiveMail> ReadLiveAsync(MoveContext context, string user, StoreNode live, CancellationToken stop)
+    public async Task<LiveMail> ReadLiveAsync(string user, IReadOnlySet<long>? sizes, CancellationToken stop)
     {
-        var account = await access.FindAccountAsync(context, live, user, stop);
+        var account = await access.FindAccountAsync(context, store, user, stop);
         var mailbox = await account.ReadAsync(stop);
         OldCopy.RequireUnmarked(account, mailbox);
         return await ReadLiveAsync(account, mailbox, stop);
     }
 
-    public async Task<PurgeResult> PurgeAsync(MoveContext context, PurgeOrder order, CancellationToken stop)
+    public async Task<PurgeResult> PurgeAsync(PurgeOrder order, CancellationToken stop)
     {
         var old = await access.FindAccountAsync(context, order.Copies.Old, order.Copies.User, stop);
         var live = access.AccountOf(context, order.Copies.Live, old.Name);
         return await new Purge(context, order, old, live).RunAsync(stop);
     }
 
-    public async Task<MergeResult> MergeAsync(
-        MoveContext context, UserCopies copies, bool all, LockCheck requireRoute, TextWriter notes, CancellationToken stop)
+    public async Task<bool> TryFreeAsync(string user, CancellationToken stop)
     {
-        var source = await access.FindAccountAsync(context, copies.Old, copies.User, stop);
-        var live = access.AccountOf(context, copies.Live, source.Name);
-        var old = await ReadAsync(source, stop);
-        var mailbox = await live.ReadAsync(stop);
-        var present = mailbox.AllMail();
-        await Task.WhenAll(source.DigestAsync(old.Mail, stop), live.DigestAsync(present, stop));
-
-        var lacking = Matching.FindUnpaired(old.Mail, present);
-        var record = all ? null : old.Record;
-        var scripts = (await source.ReadScriptsAsync(stop) ?? Scripts.None).All.Where(script => script.Digest != Probes.Script.Digest);
-        var wanted = lacking.FindAll(mail => record is null || record.IsLate(mail));
-        var result = await live.ByImapAsync(
-            async session =>
-            {
-                var adder = new MailAdder(live, session, mailbox, createsFolders: true)
-                {
-                    Present = old.Mail.Count - lacking.Count,
-                    Spare = Matching.FindUnpaired(present, old.Mail).CountBy(mail => mail.Digest).ToDictionary(),
-                };
-                await adder.CopyAsync(source, wanted, stop);
-                foreach (var script in scripts.Where(script => record is null || (record.IsListed && !record.WasCopied(script))))
-                {
-                    await adder.AddAsync(script, stop);
-                }
-
-                return adder.Result;
-            },
-            stop);
-        if (wanted.Count < lacking.Count)
+        var account = await access.FindAccountAsync(context, store, user, stop);
+        if (account.Doveadm is not null)
         {
-            await notes.WriteLineAsync(
-                $"{source.Node.Id} has {lacking.Count - wanted.Count} older messages that the live mailbox has lost or deleted. To add them, give --all.");
+            await DeletionGate.FreeExpungedAsync(account, stop);
+            return true;
         }
 
-        if (result.Problems.Count > 0)
-        {
-            return result;
-        }
-
-        // If the routes lead to an old copy, the source must stay as it is, or no store would serve the user.
-        var isWhole = record is null && old.Mail.Count > 0;
-        if (isWhole && await live.ReadAsync(stop, withMessages: false) is { Mark: null, Inbox: { } inbox })
-        {
-            await requireRoute(stop);
-            await MergedCopy.MarkAsync(old, live, new(inbox.UidValidity, inbox.UidNext), scripts, context, notes, stop);
-        }
-        else
-        {
-            await old.SettleAsync(old.Mail, context.Time, stop);
-        }
-
-        return result;
+        // Only a Dovecot knows this item. With mdbox, it keeps expunged mail until somebody runs doveadm purge.
+        return await account.ByImapAsync(
+            async session => (await session.Imap.RunAsync("STATUS INBOX (X-GUID)", stop)).Status != "OK", stop);
     }
 
-    public Task<IReadOnlyList<StoreMail>> LookAsync(MoveContext context, StoreNode store, IReadOnlyList<Look> looks, CancellationToken stop) =>
+    public async Task<MergeResult?> MergeAsync(
+        UserCopies copies, bool all, LockCheck requireRoute, TextWriter notes, CancellationToken stop) =>
+        await new ForeignMerge(access, context, copies, notes).RunAsync(all, requireRoute, stop);
+
+    public Task<IReadOnlyList<StoreMail>> LookAsync(IReadOnlyList<Look> looks, CancellationToken stop) =>
         new ForeignLooks(access, context, store).LookAsync(looks, stop);
 
-    public async Task UnmarkAsync(MoveContext context, string user, StoreNode store, CancellationToken stop)
+    public async Task ServeAsync(string user, StoreMail found, LockCheck requireLock, CommandReport report, CancellationToken stop)
     {
+        if (found.Old is null)
+        {
+            return;
+        }
+
         var copy = await OldCopy.ReadAsync(await access.FindAccountAsync(context, store, user, stop), stop);
         await copy.UnmarkAsync(stop);
+        report.Say($"The mailbox at {store.Id} is no longer marked as an old copy.");
     }
 
-    public async Task<PurgeResult> EraseAsync(
-        MoveContext context, string user, StoreNode store, LockCheck requireLock, TextWriter notes, CancellationToken stop)
+    public async Task<PurgeResult> EraseAsync(string user, LockCheck requireLock, TextWriter notes, CancellationToken stop)
     {
         var known = await context.RereadAsync(user, stop);
         var account = access.AccountOf(context, store, known?.Login?.Name ?? user);
@@ -118,20 +92,5 @@ internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
         }
 
         return await Erasure.RunAsync(context, user, await OldCopy.ReadAsync(account, stop), requireLock, notes, stop);
-    }
-
-    public async Task<IReadOnlyList<MergeResult>> RestoreAsync(
-        MoveContext context, string user, StoreNode live, IReadOnlyList<IAsyncEnumerable<MailItem>> files, CancellationToken stop) =>
-        await new Restore(await access.FindAccountAsync(context, live, user, stop), user).RunAsync(files, stop);
-
-    // A look by IMAP would create an INBOX, which a later move to this store must replace.
-    private static async Task<OldCopy> ReadAsync(Account account, CancellationToken stop)
-    {
-        if (account.Doveadm is not null && await DovecotUsers.CountAsync(account, stop) is { } counts && counts.Values.Sum() == 0)
-        {
-            return OldCopy.Empty(account);
-        }
-
-        return await OldCopy.ReadAsync(account, stop);
     }
 }

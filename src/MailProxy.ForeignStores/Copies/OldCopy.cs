@@ -49,6 +49,17 @@ internal sealed class OldCopy
         },
         stop);
 
+    /// <summary>Does not log in at a Dovecot without mail. That would create an INBOX, which a later move must replace.</summary>
+    public static async Task<OldCopy> ReadIfAnyAsync(Account account, CancellationToken stop)
+    {
+        if (account.Doveadm is not null && await DovecotUsers.CountAsync(account, stop) is { } counts && counts.Values.Sum() == 0)
+        {
+            return Empty(account);
+        }
+
+        return await ReadAsync(account, stop);
+    }
+
     /// <exception cref="MoveException">The routes lead to a mailbox that is marked as old.</exception>
     public static void RequireUnmarked(Account live, Mailbox mailbox)
     {

@@ -139,6 +139,10 @@ internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideW
         await Deletions.FreeRoomAsync(doveadm, copy.Name, stop);
     }
 
+    /// <summary>Finishes a deletion that a gate has allowed, perhaps in an earlier command.</summary>
+    public static Task FreeExpungedAsync(Account account, CancellationToken stop) =>
+        Deletions.FreeRoomAsync(account.Doveadm!, account.Name, stop);
+
     /// <summary>The mark of an old copy goes only if it has nothing but records that MailProxy wrote.</summary>
     public static async Task<Removal> RemoveMarkAsync(ImapSession session, OldCopy old, Folder mark, CancellationToken stop)
     {

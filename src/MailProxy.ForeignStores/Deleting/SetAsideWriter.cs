@@ -44,7 +44,7 @@ internal sealed class SetAsideWriter(MoveContext context, string user, Account a
     {
         var written = new List<UInt128>();
         var items = ItemsAsync(session, mail, scripts, written, stop);
-        if (await new LocalSetAside(context).WriteAsync(user, account.Node.Id, isDeleted, items, stop) is { } file)
+        if (await new LocalSetAside(context).WriteAsync(user, account.Node.Id, isDeleted ? SetAsideCauses.Deleted : SetAsideCauses.Unexplained, items, stop) is { } file)
         {
             _mail.UnionWith(written);
             _scripts.UnionWith(scripts.Select(script => script.Digest));

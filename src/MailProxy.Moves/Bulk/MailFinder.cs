@@ -17,7 +17,13 @@ internal sealed class MailFinder(MoveContext context)
     {
         var asked = users.Where(user => !remembers || !_without.Contains((store.Id, user.User))).ToList();
         var found = new List<FoundMail>();
-        var answers = asked.Count == 0 ? [] : await new StoreLooks(context).LookAsync(store, [.. asked.Select(user => user.User)], stop);
+        List<Look> looks = [];
+        foreach (var user in asked.Select(user => user.User))
+        {
+            looks.Add(new(user, (await context.RereadAsync(user, stop))?.Login?.Name ?? user));
+        }
+
+        var answers = asked.Count == 0 ? [] : await context.CopiesAt(store).LookAsync(looks, stop);
         foreach (var (user, mail) in asked.Zip(answers))
         {
             _late.Remove((store.Id, user.User));

@@ -31,13 +31,21 @@ internal static class ForeignMail
         {
             if (excusesExpunged && OriginalOf(folder, [.. byValidity[folder.UidValidity]]) is { } original)
             {
-                known.UnionWith(
-                    folder.Messages.Where(message => message.Key < original.UidNext && !original.Messages.ContainsKey(message.Key))
-                        .Select(message => message.Value));
+                known.UnionWith(FindExpunged(folder, original));
             }
         }
 
         return [.. target.Select(folder => (folder.Name, Count: folder.Messages.Values.Count(digest => !known.Contains(digest)))).Where(one => one.Count > 0)];
+    }
+
+    // Nothing records how far the copy went, so it counts as a copy of the original as that is now.
+    private static IEnumerable<UInt128> FindExpunged(MailFolder copy, MailFolder original)
+    {
+        var copied = new LiveFolder(original.Name, copy.UidValidity, Math.Min(copy.UidNext, original.UidNext), copy.Messages);
+        var live = new LiveFolder(original.Name, original.UidValidity, original.UidNext, original.Messages);
+        var comparison = new CopyComparison([copied], new("", [live], []), isWhole: false);
+        var expunged = copy.Messages.Where(message => comparison.Explain(copied, message.Key) == Absence.DeletedByUser);
+        return expunged.Select(message => message.Value);
     }
 
     // A UIDVALIDITY is often the time in seconds, so unrelated folders can have the same. A folder with another name is therefore taken for the renamed

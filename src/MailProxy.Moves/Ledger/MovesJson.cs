@@ -11,5 +11,6 @@ namespace MailProxy.Moves.Ledger;
 [JsonSerializable(typeof(PlanDocument))]
 [JsonSerializable(typeof(JobRecord))]
 [JsonSerializable(typeof(SetAsideFile[]))]
+[JsonSerializable(typeof(BackupRecord[]))]
 [JsonSerializable(typeof(Locating.SearchRecord[]))]
 internal sealed partial class MovesJson : JsonSerializerContext;

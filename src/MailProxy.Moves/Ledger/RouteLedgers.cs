@@ -30,6 +30,10 @@ internal sealed class RouteLedgers(RetryingConsul consul) : IDisposable
 
     public SetAsideHints SetAside { get; } = new(consul);
 
+    public BackupLedger Backups { get; } = new(consul);
+
+    public CopyRecordLedger CopyRecords { get; } = new(consul);
+
     public Locating.SearchLedger Searches { get; } = new(consul);
 
     /// <summary>True if an operator has locked the user out.</summary>

@@ -50,6 +50,12 @@ internal sealed class Locator(MoveContext context, LocateLogins logins)
             return location;
         }
 
+        var strays = new StrayBackups(context, TextWriter.Null);
+        if (await strays.FindObstacleAsync(user, store, StrayBackups.ShortTimeout, own: null, stop) is { } obstacle)
+        {
+            return location with { Sentence = $"{location.Sentence} No pin was written. {obstacle}", Commands = [] };
+        }
+
         // A move that has begun since the look has changed the pin.
         if (!await context.Routes.Pins.TryReplaceAsync(user, pin, new(store, pin?.State ?? PinState.Active), stop))
         {
@@ -98,7 +104,7 @@ internal sealed class Locator(MoveContext context, LocateLogins logins)
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         try
         {
-            return (await new StoreLooks(context).LookAsync(node, [look], limit.Token))[0];
+            return (await context.CopiesAt(node).LookAsync([look], limit.Token))[0];
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

@@ -80,7 +80,7 @@ internal sealed class Search(MoveContext context, Locator locator, SearchOptions
             return;
         }
 
-        var answers = await new StoreLooks(context).LookAsync(list.Store, asked.ConvertAll(one => one.Look), stop);
+        var answers = await context.CopiesAt(list.Store).LookAsync(asked.ConvertAll(one => one.Look), stop);
         foreach (var ((user, look), answer) in asked.Zip(answers))
         {
             // A userdb also lists the system's accounts, whose mail Dovecot refuses to open.

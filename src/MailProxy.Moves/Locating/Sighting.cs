@@ -47,20 +47,23 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
             return (next.Live ?? next.Old) is { Messages: > 0 } || expected?.UidValidity == next.Inbox?.UidValidity;
         }
 
-        if (next.Inbox is not { } inbox || inbox.UidValidity != expected.UidValidity || inbox.UidNext < expected.UidNext)
+        if (next.Inbox is not { } inbox)
         {
             return false;
         }
 
         // A store that remembers the move has not gone back behind it.
-        if (old.MergedInto is null && next.Arrival is not null && next.Arrival == old.Departure)
-        {
-            return true;
-        }
-
-        // After a restore, new mail gets UIDs above those that the lost messages had.
-        return next.Skipped is not { } skipped || expected.UidNext <= skipped.First || expected.UidNext >= skipped.End;
+        var remembersMove = old.MergedInto is null && next.Arrival is not null && next.Arrival == old.Departure;
+        var live = FolderOf(inbox) with { Skipped = remembersMove ? null : next.Skipped };
+        return !new CopyComparison([FolderOf(expected)], new(next.Store, [live], []), isWhole: false).IsParted;
     }
+
+    private static LiveFolder FolderOf(InboxCounters inbox) =>
+        new(MailboxName.Inbox, inbox.UidValidity, inbox.UidNext, new Dictionary<uint, UInt128>());
+
+    // A store that has its indexes on another disk keeps its counters when it loses the mail.
+    private static bool HasLostAll(StoreMail live, StoreMail old) => live.Folders is not null && old is { Folders: not null, MergedInto: null }
+        && new CopyComparison(old.Folders, new(live.Store, live.Folders, []), isWhole: false).IsEmptied;
 
     private UserLocation JudgeStranger()
     {
@@ -148,7 +151,8 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
             parted.AddRange(Stores.Where(store => store.Staged is { IsEmpty: false }));
         }
 
-        if (parted.Count + late.Count == 0)
+        var emptied = OldCopies.Where(store => HasLostAll(routed, store)).Except(parted).ToList();
+        if (parted.Count + late.Count + emptied.Count == 0)
         {
             return Say(LocateVerdict.Right, routed.HasLiveMail ? $"The mail is at {Route}, where the route leads." : $"The route leads to {Route}. The user has no mail.");
         }
@@ -156,12 +160,14 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
         string[] reasons =
         [
             .. parted.Select(store => $"The mailbox at {Route} does not continue the copy at {store.Store}, and may lack its mail."),
+            .. emptied.Select(store => $"Each folder at {Route} has lost all mail that the copy at {store.Store} has. "
+                + "If the user has deleted it, purge that copy instead of merging it."),
             .. late.Select(store => $"{store.Late} messages reached the old copy at {store.Store} after the move."),
         ];
         return Say(
             routed.HasLiveMail ? LocateVerdict.Split : LocateVerdict.Hidden,
             string.Join(' ', reasons),
-            [.. parted.Select(store => Merge(store, all: true)), .. late.Select(store => Merge(store, all: false))]);
+            [.. parted.Concat(emptied).Select(store => Merge(store, all: true)), .. late.Select(store => Merge(store, all: false))]);
     }
 
     // An old copy is accounted for if the live mailbox has gone on from it, or another old copy that is accounted for.

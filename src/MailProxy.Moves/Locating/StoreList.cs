@@ -52,7 +52,7 @@ internal sealed class StoreList(MoveContext context, StoreNode store)
             TellsMail = true;
             foreach (var holding in page.Users)
             {
-                _page.Enqueue((holding.User, StoreLooks.Of(store.Id, holding)));
+                _page.Enqueue((holding.User, ReferenceLooks.Of(store.Id, holding)));
             }
 
             return page.Next;

@@ -29,6 +29,12 @@ public sealed record StoreMail(string Store)
     /// <summary>The INBOX of the live mailbox, or the one that the old copy had when its user left.</summary>
     internal InboxCounters? Inbox { get; init; }
 
+    /// <summary>
+    /// The same for the folders with mail, each with only its lowest UID. Null if the store does not tell them. A rough
+    /// look may give a UID that is too high.
+    /// </summary>
+    internal IReadOnlyList<LiveFolder>? Folders { get; init; }
+
     /// <inheritdoc cref="Holding.MergedInto"/>
     internal InboxCounters? MergedInto { get; init; }
 

@@ -17,17 +17,9 @@ internal sealed class UserServe(MoveContext context, CommandReport report)
         var before = await locator.SightAsync(user, stop);
         var chosen = RequireNoBetterStore(before, store, despiteSilence);
 
-        var node = context.ServerOf(store, user, null);
-        if (StoreKinds.Of(node) == StoreKind.Reference)
-        {
-            await OpenReferenceAsync(user, node, cancel => context.Moves.Locks.RequireAsync(user, lease, cancel), stop);
-        }
-        else if (chosen.Old is not null)
-        {
-            await context.Foreign.Copies.UnmarkAsync(context, user, node, stop);
-            report.Say($"The mailbox at {store} is no longer marked as an old copy.");
-        }
-
+        await new StrayBackups(context, report.CopierOutput).RequireNoneAsync(user, store, StrayBackups.ShortTimeout, own: null, stop);
+        Task RequireLockAsync(CancellationToken cancel) => context.Moves.Locks.RequireAsync(user, lease, cancel);
+        await context.CopiesAt(context.ServerOf(store, user, null)).ServeAsync(user, chosen, RequireLockAsync, report, stop);
         if (before.Route != store)
         {
             // A hold by an operator stays.
@@ -70,40 +62,5 @@ internal sealed class UserServe(MoveContext context, CommandReport report)
         }
 
         return chosen;
-    }
-
-    private async Task OpenReferenceAsync(string user, StoreNode store, LockCheck requireLock, CancellationToken stop)
-    {
-        var state = await context.Clients.AskAsync(store, client => client.GetAsync(user, stop));
-        if (state.Staged is { } staged)
-        {
-            state = await EndStagedAsync(user, store, staged, requireLock, stop);
-        }
-
-        if (state is { Serving: UserServing.Fenced, Move: { } move })
-        {
-            await requireLock(stop);
-            await context.Clients.AskAsync(store, client => client.LiftFenceAsync(user, move, stop));
-            report.Say($"{store.Id} no longer refers {user} to {state.To?.Store}.");
-        }
-    }
-
-    // A complete copy is newer than the store's own. In both cases the store's gate sets aside what goes.
-    private async Task<UserMoveState> EndStagedAsync(string user, StoreNode store, StagedMail staged, LockCheck requireLock, CancellationToken stop)
-    {
-        if (!await new ReferenceOldCopy(context.Clients, store, user, report.CopierOutput).HasGateAsync(stop))
-        {
-            throw new MoveException($"{store.Id} is an older version, which would delete mail of {user} without setting it aside. Upgrade it first.");
-        }
-
-        var state = await context.Clients.AskLongAsync(
-            store, user, requireLock,
-            (client, token) => staged.Hold is { } hold
-                ? client.ActivateAsync(user, new(staged.Move, hold), token)
-                : client.DropStagedAsync(user, staged.Move, token),
-            stop);
-        report.Say(staged.Hold is null ? $"{store.Id} has dropped an incomplete copy." : $"{store.Id} has activated the complete copy of an unfinished move.");
-        await ReferenceOldCopy.ReportAsync(state.SetAside, report.CopierOutput, new(context));
-        return state;
     }
 }

@@ -4,12 +4,12 @@ namespace MailProxy.Moves.OldCopies;
 
 /// <param name="Keeper">The reference store that has the file, or null.</param>
 /// <param name="IsElsewhere">True if only Consul names the file, so that this command cannot read it.</param>
-internal sealed record FoundFile(SetAsideFile File, StoreNode? Keeper, bool IsElsewhere)
+internal sealed record FoundFile(SetAsideFile File, ReferenceCopies? Keeper, bool IsElsewhere)
 {
     /// <summary>If reading fails, the last item says why, so that the mail before it and in other files is still restored.</summary>
-    public async IAsyncEnumerable<MailItem> ReadAsync(ReferenceCopies stores, [EnumeratorCancellation] CancellationToken stop)
+    public async IAsyncEnumerable<MailItem> ReadAsync([EnumeratorCancellation] CancellationToken stop)
     {
-        var source = Keeper is null ? ReadHereAsync(stop) : stores.ReadSetAsideAsync(Keeper, File.Name, stop);
+        var source = Keeper is null ? ReadHereAsync(stop) : Keeper.ReadSetAsideAsync(File.Name, stop);
         await using var items = source.GetAsyncEnumerator(stop);
         ProblemItem? problem = null;
         while (problem is null)

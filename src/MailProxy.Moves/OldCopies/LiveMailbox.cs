@@ -18,11 +18,7 @@ internal sealed record LiveMailbox(string User, StoreNode Store, bool IsHeld)
         var route = await FreshRoute.ReadAsync(context, user, stop);
         RequireOnline(context, route.Store);
         var store = context.ServerOf(route.Store, user, route.Pin?.Server);
-        if (StoreKinds.Of(store) == StoreKind.Reference)
-        {
-            await new ReferenceCopies(context).RequireServesAsync(user, store, stop);
-        }
-
+        await context.CopiesAt(store).RequireServesAsync(user, stop);
         return new(user, store, route.Pin?.State == PinState.Held);
     }
 

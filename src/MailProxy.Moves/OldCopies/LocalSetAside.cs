@@ -7,8 +7,13 @@ internal sealed class LocalSetAside(MoveContext context)
 
     /// <summary>Returns a sentence without a full stop that names machine and path.</summary>
     public static string Describe(SetAsideFile file) =>
-        $"{file.Messages} messages and {file.Scripts} scripts of {file.User} at {file.Store} are set aside in {file.Machine}:{file.Path}, "
-        + (file.Ends is { } ends ? $"until {ends:yyyy-MM-dd}" : "until you decide");
+        $"{file.Messages} messages and {file.Scripts} scripts of {file.User} at {file.Store} are set aside in {file.Machine}:{file.Path}"
+        + file.Cause switch
+        {
+            SetAsideCauses.Deleted => ". The user has most likely deleted them",
+            SetAsideCauses.Verified => $", because {file.Store} frees their files only later",
+            _ => ", until you decide",
+        };
 
     /// <summary>Adds a file that a store has written to the command's result.</summary>
     public void Note(SetAsideFile file) => context.SetAside.Note(file);
@@ -16,11 +21,11 @@ internal sealed class LocalSetAside(MoveContext context)
     /// <inheritdoc cref="SetAsideFolder.WriteAsync"/>
     /// <exception cref="MoveException">The file was not written.</exception>
     public async Task<SetAsideFile?> WriteAsync(
-        string user, string store, bool isDeletedByUser, IAsyncEnumerable<MailItem> items, CancellationToken stop)
+        string user, string store, string cause, IAsyncEnumerable<MailItem> items, CancellationToken stop)
     {
         if (context.Deleting.SetAsideFolder.Length == 0)
         {
-            throw new MoveException("mail must be set aside first. Name a folder for it in Admin:SetAsideFolder");
+            throw new MoveException("mail must be set aside first. Name a folder for it in Admin:SetAsideFolder") { Cause = MoveCauses.SetAside };
         }
 
         SetAsideFile? file;
@@ -28,12 +33,15 @@ internal sealed class LocalSetAside(MoveContext context)
         try
         {
             var folder = new SetAsideFolder(context.Deleting.SetAsideFolder, Floor, context.Time);
-            file = await folder.WriteAsync(user, store, isDeletedByUser, items, stop);
+            file = await folder.WriteAsync(user, store, cause, items, stop);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             throw new MoveException(
-                $"mail could not be set aside: {exception.Message.TrimEnd('.')}. Mend that, or name another Admin:SetAsideFolder", exception);
+                $"mail could not be set aside: {exception.Message.TrimEnd('.')}. Repair that, or name another Admin:SetAsideFolder", exception)
+            {
+                Cause = MoveCauses.SetAside,
+            };
         }
         finally
         {

@@ -56,16 +56,16 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
         await context.StartAsync(stop);
         if (!isDryRun)
         {
-            await context.SetAside.TidyOnceAsync(stop);
+            await context.SetAside.ForgetGoneAsync(stop);
         }
     }
 
     private async Task<IReadOnlyList<string>> ListAsync(StoreNode store, List<string> remarks, CancellationToken stop)
     {
         // This list is made from the old copies themselves, so the directory could add nothing.
-        if (StoreKinds.Of(store) == StoreKind.Reference)
+        if (await context.CopiesAt(store).ListAsync(stop) is { } keepers)
         {
-            return await new ReferenceCopies(context).ListAsync(store, stop);
+            return keepers;
         }
 
         context.Foreign.RequireAccess(context, store, isTarget: false);

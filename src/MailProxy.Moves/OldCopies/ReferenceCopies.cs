@@ -1,15 +1,28 @@
 using System.Runtime.CompilerServices;
+using MailProxy.Moves.Locating;
 using MailProxy.Routing;
 
 namespace MailProxy.Moves.OldCopies;
 
-/// <summary>Reads and purges the copies at reference stores. Each member throws <see cref="MoveException"/>.</summary>
-internal sealed class ReferenceCopies(MoveContext context)
+/// <summary>The users' mail at a reference store, and its set-aside files.</summary>
+internal sealed class ReferenceCopies(MoveContext context, StoreNode store) : IStoreCopies
 {
+    // The engine maildir removes its files about a second after a purge.
+    private static readonly TimeSpan MaildirPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaildirTimeout = TimeSpan.FromSeconds(30);
+
+    public StoreNode Store => store;
+
     private StoreApiClients Clients => context.Clients;
 
+    public Task<IReadOnlyList<StoreMail>> LookAsync(IReadOnlyList<Look> looks, CancellationToken stop) =>
+        new ReferenceLooks(context).LookAsync(store, looks, stop);
+
+    public async Task<StoreHolding> DescribeAsync(string user, CancellationToken stop) =>
+        StoreHolding.Of(store.Id, await StateAsync(user, stop));
+
     /// <summary>Returns null if there is no old copy. Messages without a fence count, so that their purge is refused aloud.</summary>
-    public async Task<OldCopyFacts?> FindAsync(string user, StoreNode store, CancellationToken stop)
+    public async Task<OldCopyFacts?> FindAsync(string user, CancellationToken stop)
     {
         var copies = await Clients.AskAsync(store, client => client.CopiesAsync(user, stop));
         if (copies?.Old is { } old)
@@ -17,7 +30,7 @@ internal sealed class ReferenceCopies(MoveContext context)
             return new(old.Since, old.Messages, old.Octets);
         }
 
-        var state = await StateAsync(user, store, stop);
+        var state = await StateAsync(user, stop);
         if (!state.HasMail)
         {
             return null;
@@ -27,8 +40,7 @@ internal sealed class ReferenceCopies(MoveContext context)
         return state.Serving == UserServing.Fenced || size.Messages > 0 ? new(null, size.Messages, size.Octets) : null;
     }
 
-    /// <summary>Returns the users of whom the store has an old copy.</summary>
-    public async Task<IReadOnlyList<string>> ListAsync(StoreNode store, CancellationToken stop)
+    public async Task<IReadOnlyList<string>?> ListAsync(CancellationToken stop)
     {
         List<string> users = [];
         while (true)
@@ -46,8 +58,8 @@ internal sealed class ReferenceCopies(MoveContext context)
     /// <summary>Deletes an old copy at a reference store. The live store may be of any kind.</summary>
     public async Task<PurgeResult> PurgeAsync(PurgeOrder order, CancellationToken stop)
     {
-        var (user, store, _) = order.Copies;
-        var old = await StateAsync(user, store, stop);
+        var user = order.Copies.User;
+        var old = await StateAsync(user, stop);
         if (old.Serving != UserServing.Fenced)
         {
             if (!old.HasMail)
@@ -70,18 +82,48 @@ internal sealed class ReferenceCopies(MoveContext context)
         return new(result.Messages, result.Octets, 0, result.SetAside, result.Files, []);
     }
 
-    /// <summary>Throws if the store has fenced the user, or has only a staged copy.</summary>
-    public Task RequireServesAsync(string user, StoreNode live, CancellationToken stop) => ServingStateAsync(user, live, stop);
+    public Task RequireServesAsync(string user, CancellationToken stop) => ServingStateAsync(user, stop);
+
+    public async Task<LiveMail> ReadLiveAsync(string user, IReadOnlySet<long>? sizes, CancellationToken stop)
+    {
+        var mail = await Clients.AskAsync(store, client => new StoreMailReader(client, user).DigestAsync(stop));
+        await ServingStateAsync(user, stop);
+        return mail;
+    }
+
+    public async Task<bool> TryFreeAsync(string user, CancellationToken stop)
+    {
+        var began = context.Time.GetTimestamp();
+        while (true)
+        {
+            var isBehind = (await Clients.AskAsync(store, client => client.CopiesAsync(user, stop)))?.IsMaildirBehind;
+            if (isBehind != true || context.Time.GetElapsedTime(began) >= MaildirTimeout)
+            {
+                return isBehind == false;
+            }
+
+            await Task.Delay(MaildirPause, context.Time, stop);
+        }
+    }
+
+    public Task<MergeResult?> MergeAsync(UserCopies copies, bool all, LockCheck requireRoute, TextWriter notes, CancellationToken stop) =>
+        new ReferenceMerge(context, copies, notes).RunAsync(all, requireRoute, stop);
+
+    public Task ServeAsync(string user, StoreMail found, LockCheck requireLock, CommandReport report, CancellationToken stop) =>
+        new ReferenceServe(context, store, report).RunAsync(user, requireLock, stop);
+
+    public Task<PurgeResult> EraseAsync(string user, LockCheck requireLock, TextWriter notes, CancellationToken stop) =>
+        new ReferenceErase(context, store).RunAsync(user, requireLock, notes, stop);
 
     /// <summary>Reads all that the store has of the user: the live mail or the old copy, and a staged copy.</summary>
-    public async IAsyncEnumerable<MailItem> ReadAsync(string user, StoreNode store, [EnumeratorCancellation] CancellationToken stop)
+    public async IAsyncEnumerable<MailItem> ReadAsync(string user, [EnumeratorCancellation] CancellationToken stop)
     {
         var items = Clients.ReadAsync(store, client => client.ReadMailAsync(user, stop), stop);
         if (await Clients.AskAsync(store, client => client.CopiesAsync(user, stop)) is null)
         {
             var head = await Clients.AskAsync(store, client => new StoreMailReader(client, user).HeadAsync(stop));
             items = Clients.ReadAsync(store, client => new StoreMailReader(client, user).ReadAsync(head, (_, _) => true, stop), stop);
-            if ((await StateAsync(user, store, stop)).Staged is not null)
+            if ((await StateAsync(user, stop)).Staged is not null)
             {
                 yield return new ProblemItem($"{store.Id} is an older version, which cannot read its staged copy. Upgrade it.");
             }
@@ -93,25 +135,26 @@ internal sealed class ReferenceCopies(MoveContext context)
         }
     }
 
-    public async Task<IReadOnlyList<SetAsideFile>> ListSetAsideAsync(StoreNode store, CancellationToken stop) =>
+    public async Task<IReadOnlyList<SetAsideFile>> ListSetAsideAsync(CancellationToken stop) =>
         await Clients.AskAsync(store, client => client.ListSetAsideAsync(stop)) ?? [];
 
-    public IAsyncEnumerable<MailItem> ReadSetAsideAsync(StoreNode store, string name, CancellationToken stop) =>
+    public IAsyncEnumerable<MailItem> ReadSetAsideAsync(string name, CancellationToken stop) =>
         Clients.ReadAsync(store, client => client.ReadSetAsideAsync(name, stop), stop);
 
-    public Task NoteRestoredAsync(StoreNode store, string name, CancellationToken stop) =>
+    public Task NoteRestoredAsync(string name, CancellationToken stop) =>
         Clients.AskAsync(store, client => client.NoteRestoredAsync(name, stop));
 
     // One copy cannot be fenced and served at once. So a store that serves the user has another copy than the old one.
     private async Task<DeletionRequest> ProveAsync(PurgeOrder order, UserMoveState old, CancellationToken stop)
     {
-        var (user, store, live) = order.Copies;
-        if (StoreKinds.Of(live) != StoreKind.Reference)
+        var (user, _, live) = order.Copies;
+        var copies = context.CopiesAt(live);
+        if (copies is not ReferenceCopies reference)
         {
-            return new(old.Move!, await context.Foreign.Copies.ReadLiveAsync(context, user, live, stop), order.IsDryRun);
+            return new(old.Move!, await copies.ReadLiveAsync(user, sizes: null, stop), order.IsDryRun);
         }
 
-        var serving = await ServingStateAsync(user, live, stop);
+        var serving = await reference.ServingStateAsync(user, stop);
         if (serving.Store == old.Store)
         {
             throw new MoveException(
@@ -119,31 +162,30 @@ internal sealed class ReferenceCopies(MoveContext context)
                 + "Nothing was deleted. Correct their registrations.");
         }
 
-        var mail = await Clients.AskAsync(live, client => new StoreMailReader(client, user).DigestAsync(stop));
-        await ServingStateAsync(user, live, stop);
+        var mail = await reference.ReadLiveAsync(user, sizes: null, stop);
         var hasForgottenMove = old.To?.Store == live.Id && serving.ActivatedMove != old.Move;
         return new(old.Move!, mail, order.IsDryRun, IsInDoubt: hasForgottenMove);
     }
 
-    private async Task<UserMoveState> ServingStateAsync(string user, StoreNode live, CancellationToken stop)
+    private async Task<UserMoveState> ServingStateAsync(string user, CancellationToken stop)
     {
-        var state = await StateAsync(user, live, stop);
+        var state = await StateAsync(user, stop);
         if (state is { Serving: UserServing.Fenced, To: { } elsewhere })
         {
             throw new MoveException(
-                $"The routes lead to {live.Id}, but it refers {user} to {elsewhere.Store}. See: mailproxy locate {ShellWord.Of(user)}");
+                $"The routes lead to {store.Id}, but it refers {user} to {elsewhere.Store}. See: mailproxy locate {ShellWord.Of(user)}");
         }
 
         if (state.Staged is not null)
         {
             throw new MoveException(
-                $"The routes lead to {live.Id}, but it has only an unfinished move's copy of {user}. "
+                $"The routes lead to {store.Id}, but it has only an unfinished move's copy of {user}. "
                 + $"See: mailproxy locate {ShellWord.Of(user)}");
         }
 
         return state;
     }
 
-    private Task<UserMoveState> StateAsync(string user, StoreNode store, CancellationToken stop) =>
+    private Task<UserMoveState> StateAsync(string user, CancellationToken stop) =>
         Clients.AskAsync(store, client => client.GetAsync(user, stop));
 }

@@ -22,8 +22,8 @@ internal sealed class ReferenceMerge(MoveContext context, UserCopies copies, Tex
         }
 
         var before = await ReadHeadAsync(stop);
-        var mail = new ReferenceCopies(context).ReadAsync(User, Source, stop);
-        var result = (await context.Foreign.Copies.RestoreAsync(context, User, copies.Live, [mail], stop))[0];
+        var mail = new ReferenceCopies(context, Source).ReadAsync(User, stop);
+        var result = (await context.Foreign.RestoreAsync(context, User, copies.Live, [mail], stop))[0];
         var hasOwnMail = state is { HasMail: true, HasOnlyEmptyMailboxes: false };
         if (result.Problems.Count > 0 || result is { Added: 0, Present: 0 } || !hasOwnMail)
         {
@@ -32,7 +32,7 @@ internal sealed class ReferenceMerge(MoveContext context, UserCopies copies, Tex
 
         // If the routes lead to an old copy, the source must stay as it is, or no store would serve the user.
         var look = new Look(User, (await context.FindUserAsync(User, stop)).Login?.Name ?? User) { MayLogIn = true, Server = copies.Live.Server };
-        var live = (await new StoreLooks(context).LookAsync(copies.Live, [look], stop))[0];
+        var live = (await context.CopiesAt(copies.Live).LookAsync([look], stop))[0];
         if (live is not { Live: not null, Inbox: { } inbox } || await IsSameStoreAsync(state, stop))
         {
             return result;

@@ -91,7 +91,7 @@ internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store,
 
         IAsyncEnumerable<MailItem> Read(StoreMoveClient client) => new StoreMailReader(client, user)
             .ReadAsync(head with { Scripts = scripts }, (folder, uid) => missing.Contains((folder, uid)), stop);
-        var file = await SetAside.WriteAsync(user, store.Id, isDeletedByUser: false, clients.ReadAsync(store, Read, stop), stop);
+        var file = await SetAside.WriteAsync(user, store.Id, SetAsideCauses.Unexplained, clients.ReadAsync(store, Read, stop), stop);
         if (file is null || file.Messages != missing.Count)
         {
             throw NeedsUpgrade();

@@ -8,8 +8,6 @@ internal sealed class SetAsideBook(MoveContext context, TextWriter notes)
     // A user may be on hold while a hint is written.
     private static readonly TimeSpan HintLimit = TimeSpan.FromSeconds(3);
 
-    private bool _isTidy;
-
     /// <summary>Gets each file that this command has had written, here or at a store. It may get one twice.</summary>
     public Action<SetAsideFile> Note { get; set; } = _ => { };
 
@@ -32,26 +30,48 @@ internal sealed class SetAsideBook(MoveContext context, TextWriter notes)
     /// <inheritdoc cref="SetAsideFolder.List"/>
     public IReadOnlyList<SetAsideFile> List() => Folder?.List() ?? [];
 
-    /// <summary>Notes a new file of this machine. If it does not end by itself, other machines learn of it.</summary>
+    /// <inheritdoc cref="SetAsideFolder.ListOf"/>
+    /// <exception cref="MoveException">The folder cannot be read.</exception>
+    public IReadOnlyList<SetAsideFile> ListOf(string user) => Use(() => Folder?.ListOf(user) ?? []);
+
+    /// <summary>Deletes a file of this machine, and its hint.</summary>
+    /// <exception cref="MoveException">The file has stayed.</exception>
+    public async Task DeleteAsync(SetAsideFile file)
+    {
+        Use(() =>
+        {
+            Folder!.Delete(file);
+            return true;
+        });
+        await TryHintAsync(stop => context.Routes.SetAside.DeleteAsync(file, stop), $"other machines may still name {file.Path}");
+    }
+
+    /// <inheritdoc cref="SetAsideFolder.ChangeCause"/>
+    public async Task<SetAsideFile> ChangeCauseAsync(SetAsideFile file, string cause)
+    {
+        var changed = Use(() => Folder!.ChangeCause(file, cause));
+        await AddAsync(changed);
+        if (!changed.IsDoubtful)
+        {
+            await TryHintAsync(stop => context.Routes.SetAside.DeleteAsync(file, stop), $"other machines may still warn of {file.Path}");
+        }
+
+        return changed;
+    }
+
+    /// <summary>Notes a new file of this machine. If it is doubtful, other machines learn of it.</summary>
     public async Task AddAsync(SetAsideFile file)
     {
         HandOver(file.Path);
         HandOver(Path.ChangeExtension(file.Path, ".json"));
-        Note(file);
-        if (file.Ends is not null)
+        if (file.Cause != SetAsideCauses.Unverified)
         {
-            return;
+            Note(file);
         }
 
-        using var limit = new CancellationTokenSource(HintLimit, context.Time);
-        try
+        if (file.IsDoubtful)
         {
-            await context.Routes.SetAside.WriteAsync(file, limit.Token);
-        }
-        catch (Exception exception) when (exception is MoveException or OperationCanceledException)
-        {
-            var why = exception is MoveException ? exception.Message : "Consul did not answer in time";
-            await notes.WriteLineAsync($"Warning: only commands on {file.Machine} will name {file.Path}: {why}");
+            await TryHintAsync(stop => context.Routes.SetAside.WriteAsync(file, stop), $"only commands on {file.Machine} will name {file.Path}");
         }
     }
 
@@ -89,29 +109,7 @@ internal sealed class SetAsideBook(MoveContext context, TextWriter notes)
         }
     }
 
-    /// <summary>Deletes the files whose time has ended, and the hints of files that are gone. A failure is only a warning.</summary>
-    public async Task TidyOnceAsync(CancellationToken stop)
-    {
-        if (Interlocked.Exchange(ref _isTidy, true))
-        {
-            return;
-        }
-
-        try
-        {
-            foreach (var file in Folder?.DeleteEnded() ?? [])
-            {
-                await notes.WriteLineAsync($"{file.Path} was deleted: it was set aside until {file.Ends:yyyy-MM-dd}.");
-            }
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            await notes.WriteLineAsync($"Warning: set-aside files whose time has ended were not deleted: {exception.Message}");
-        }
-
-        await ForgetGoneAsync(stop);
-    }
-
+    /// <summary>Deletes the hints of files that are gone. A failure is only a warning.</summary>
     public async Task ForgetGoneAsync(CancellationToken stop)
     {
         try
@@ -124,6 +122,32 @@ internal sealed class SetAsideBook(MoveContext context, TextWriter notes)
         catch (MoveException exception)
         {
             await notes.WriteLineAsync($"Warning: other machines may still name set-aside files that are gone: {exception.Message}");
+        }
+    }
+
+    private static T Use<T>(Func<T> work)
+    {
+        try
+        {
+            return work();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw new MoveException($"Admin:SetAsideFolder cannot be used: {exception.Message}", exception) { Cause = MoveCauses.SetAside };
+        }
+    }
+
+    private async Task TryHintAsync(Func<CancellationToken, Task> change, string effect)
+    {
+        using var limit = new CancellationTokenSource(HintLimit, context.Time);
+        try
+        {
+            await change(limit.Token);
+        }
+        catch (Exception exception) when (exception is MoveException or OperationCanceledException)
+        {
+            var why = exception is MoveException ? exception.Message : "Consul did not answer in time";
+            await notes.WriteLineAsync($"Warning: {effect}: {why}");
         }
     }
 }

@@ -14,10 +14,10 @@ internal sealed record SetAsideSearch(IReadOnlyList<FoundFile> Files, IReadOnlyL
     {
         using var timeout = new CancellationTokenSource(patience, context.Time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
-        var keepers = stores.Where(store => StoreKinds.Of(store) == StoreKind.Reference);
+        var keepers = stores.Select(context.CopiesAt).OfType<ReferenceCopies>();
         var parts = await Task.WhenAll(
         [
-            .. keepers.Select(store => TryAsync(store.Id, AtStoreAsync(context, store, limit.Token), stop)),
+            .. keepers.Select(store => TryAsync(store.Store.Id, AtStoreAsync(store, limit.Token), stop)),
             TryAsync(Environment.MachineName, Task.Run(() => Here(context), stop), stop),
             TryAsync("other machines", ElsewhereAsync(context, limit.Token), stop),
         ]);
@@ -46,9 +46,9 @@ internal sealed record SetAsideSearch(IReadOnlyList<FoundFile> Files, IReadOnlyL
         }
     }
 
-    private static async Task<IEnumerable<FoundFile>> AtStoreAsync(MoveContext context, StoreNode store, CancellationToken stop)
+    private static async Task<IEnumerable<FoundFile>> AtStoreAsync(ReferenceCopies store, CancellationToken stop)
     {
-        var files = await new ReferenceCopies(context).ListSetAsideAsync(store, stop);
+        var files = await store.ListSetAsideAsync(stop);
         return files.Select(file => new FoundFile(file, store, IsElsewhere: false));
     }
 

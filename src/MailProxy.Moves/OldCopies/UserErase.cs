@@ -6,8 +6,6 @@ namespace MailProxy.Moves.OldCopies;
 /// <summary>Runs <c>mailproxy user erase</c>. Each store's gate sets all of the mail aside before it is deleted.</summary>
 internal sealed class UserErase(MoveContext context, CommandReport report)
 {
-    private const int LeaseSeconds = 60;
-
     private readonly List<ErasedCopy> _erased = [];
     private readonly List<string> _problems = [];
 
@@ -103,9 +101,7 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
         try
         {
             var store = context.ServerOf(found.Store, user, (await context.Moves.PinAsync(user, stop))?.Server);
-            var result = StoreKinds.Of(store) == StoreKind.Reference
-                ? await EraseAtReferenceAsync(user, store, requireLock, stop)
-                : await context.Foreign.Copies.EraseAsync(context, user, store, requireLock, report.CopierOutput, stop);
+            var result = await context.CopiesAt(store).EraseAsync(user, requireLock, report.CopierOutput, stop);
             if (result.SetAside > 0)
             {
                 _erased.Add(new(store.Id, result.Messages));
@@ -117,40 +113,5 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
         {
             _problems.Add(exception.Message);
         }
-    }
-
-    private async Task<PurgeResult> EraseAtReferenceAsync(string user, StoreNode store, LockCheck requireLock, CancellationToken stop)
-    {
-        var clients = context.Clients;
-        if (await clients.AskAsync(store, client => client.HoldingAsync(user, stop)) is not { } holding)
-        {
-            throw new MoveException($"{store.Id} is an older version, which cannot erase a user. Upgrade it first.");
-        }
-
-        List<SetAsideFile> files = [];
-        var state = await clients.AskAsync(store, client => client.GetAsync(user, stop));
-        if (state.Staged is { } staged)
-        {
-            var dropped = await clients.AskLongAsync(store, user, requireLock, (client, token) => client.DropStagedAsync(user, staged.Move, token), stop);
-            files.AddRange(dropped.SetAside ?? []);
-        }
-
-        // The same id in each run lets a repeated command take over the hold of an interrupted one.
-        var move = state.Serving == UserServing.Fenced ? state.Move! : "erase";
-        async Task KeepHeldAsync(CancellationToken cancel)
-        {
-            await requireLock(cancel);
-            if (state.Serving != UserServing.Fenced)
-            {
-                await clients.AskAsync(store, client => client.HoldAsync(user, new(move, LeaseSeconds), cancel));
-            }
-        }
-
-        var result = await clients.AskLongAsync(store, user, KeepHeldAsync, (client, token) => client.EraseAsync(user, move, token), stop);
-        await clients.AskAsync(store, client => client.ReleaseAsync(user, move, stop));
-        files.AddRange(result.Files);
-        await ReferenceOldCopy.ReportAsync(files, report.CopierOutput, new(context));
-        var stagedMessages = holding.Staged?.Messages ?? 0;
-        return new(result.Messages + stagedMessages, result.Octets, 0, result.SetAside + stagedMessages, files, []);
     }
 }

@@ -5,7 +5,6 @@ namespace MailProxy.Moves.OldCopies;
 /// <summary>Runs <c>user merge</c> and <c>set-aside restore</c>, which add what the live mailbox lacks. Each returns the exit code.</summary>
 internal sealed class UserMerge(MoveContext context, CommandReport report)
 {
-    private readonly ReferenceCopies _reference = new(context);
     private readonly List<MergeResult> _results = [];
     private readonly List<string> _restored = [];
     private readonly List<string> _problems = [];
@@ -64,9 +63,7 @@ internal sealed class UserMerge(MoveContext context, CommandReport report)
     {
         var copies = live.With(context, context.RequireStore(from).Id, null);
         Task RequireRouteAsync(CancellationToken cancel) => live.RequireRouteAsync(context, cancel);
-        var result = StoreKinds.Of(copies.Old) == StoreKind.Reference
-            ? await new ReferenceMerge(context, copies, report.CopierOutput).RunAsync(all, RequireRouteAsync, stop)
-            : await context.Foreign.Copies.MergeAsync(context, copies, all, RequireRouteAsync, report.CopierOutput, stop);
+        var result = await context.CopiesAt(copies.Old).MergeAsync(copies, all, RequireRouteAsync, report.CopierOutput, stop);
         if (result is null)
         {
             await report.CopierOutput.WriteLineAsync(
@@ -99,8 +96,8 @@ internal sealed class UserMerge(MoveContext context, CommandReport report)
             return;
         }
 
-        var mail = readable.ConvertAll(found => found.ReadAsync(_reference, stop));
-        _results.AddRange(await context.Foreign.Copies.RestoreAsync(context, live.User, live.Store, mail, stop));
+        var mail = readable.ConvertAll(found => found.ReadAsync(stop));
+        _results.AddRange(await context.Foreign.RestoreAsync(context, live.User, live.Store, mail, stop));
 
         // Mail that went to a store which the user has left meanwhile is not restored.
         await live.RequireRouteAsync(context, stop);
@@ -130,7 +127,7 @@ internal sealed class UserMerge(MoveContext context, CommandReport report)
         {
             if (found.Keeper is { } store)
             {
-                await _reference.NoteRestoredAsync(store, found.File.Name, stop);
+                await store.NoteRestoredAsync(found.File.Name, stop);
             }
 
             await context.SetAside.NoteRestoredAsync(found.File.Name, stop);

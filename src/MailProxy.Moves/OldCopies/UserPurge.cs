@@ -7,13 +7,8 @@ namespace MailProxy.Moves.OldCopies;
 internal sealed class UserPurge(MoveContext context, TextWriter notes)
 {
     /// <summary>Returns null if the store has nothing to purge.</summary>
-    public Task<OldCopyFacts?> FindAsync(string user, string store, CancellationToken stop)
-    {
-        var node = context.ServerOf(store, user, null);
-        return StoreKinds.Of(node) == StoreKind.Reference
-            ? new ReferenceCopies(context).FindAsync(user, node, stop)
-            : context.Foreign.Copies.FindAsync(context, user, node, stop);
-    }
+    public Task<OldCopyFacts?> FindAsync(string user, string store, CancellationToken stop) =>
+        context.CopiesAt(context.ServerOf(store, user, null)).FindAsync(user, stop);
 
     /// <summary>Returns null if the store has no copy that is due.</summary>
     public async Task<PurgeResult?> RunAsync(string user, string store, Func<OldCopyFacts, bool> isDue, bool isDryRun, CancellationToken stop)
@@ -36,7 +31,6 @@ internal sealed class UserPurge(MoveContext context, TextWriter notes)
         await using var lease = await context.Moves.Locks.TakeAsync(move.User, context.Operator, notes, stop);
         var live = await FindLiveAsync(move.User, move.Id, stop);
         var copies = live.With(context, move.From, move.FromServer);
-        await context.SetAside.TidyOnceAsync(stop);
         return await PurgeAsync(new(copies, IsDryRun: false, cancel => RequireLockAsync(live, lease, cancel), notes), stop);
     }
 
@@ -63,7 +57,6 @@ internal sealed class UserPurge(MoveContext context, TextWriter notes)
         await context.Moves.Locks.RequireAsync(live.User, lease, stop);
     }
 
-    private Task<PurgeResult> PurgeAsync(PurgeOrder order, CancellationToken stop) => StoreKinds.Of(order.Copies.Old) == StoreKind.Reference
-        ? new ReferenceCopies(context).PurgeAsync(order, stop)
-        : context.Foreign.Copies.PurgeAsync(context, order, stop);
+    private Task<PurgeResult> PurgeAsync(PurgeOrder order, CancellationToken stop) =>
+        context.CopiesAt(order.Copies.Old).PurgeAsync(order, stop);
 }

@@ -5,7 +5,11 @@ namespace MailProxy.Moves.Stores;
 /// <summary>Reaches the stores that are no reference stores. Each member throws <see cref="MoveException"/> if a store refuses or does not answer.</summary>
 internal interface IForeignStores
 {
-    IForeignCopies Copies { get; }
+    IStoreCopies CopiesAt(MoveContext context, StoreNode store);
+
+    /// <summary>Adds the user's items that the live mailbox lacks, at any kind of store. Returns a result for each file.</summary>
+    Task<IReadOnlyList<MergeResult>> RestoreAsync(
+        MoveContext context, string user, StoreNode live, IReadOnlyList<IAsyncEnumerable<MailItem>> files, CancellationToken stop);
 
     /// <param name="output">Gets what the operator must know, such as what will not be kept.</param>
     IStoreMover MoverFor(MoveContext context, MoveSettings settings, TextWriter output);
@@ -18,6 +22,9 @@ internal interface IForeignStores
 
     /// <summary>The same list, and whether it is known to be complete.</summary>
     Task<ForeignUsers?> SurveyAsync(MoveContext context, StoreNode store, CancellationToken stop);
+
+    /// <summary>Returns the pids of doveadm's processes that hold a connection, at the Dovecot with this address.</summary>
+    Task<IReadOnlyList<int>> ListBusyProcessesAsync(MoveContext context, StoreNode store, string address, CancellationToken stop);
 
     /// <summary>Returns null if the store tells no sizes.</summary>
     Task<IReadOnlyList<StoreUser>?> WeighAsync(MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop);

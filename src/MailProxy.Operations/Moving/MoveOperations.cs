@@ -77,7 +77,15 @@ internal static class MoveOperations
         {
             await using var context = call.Cluster.OpenMoves(call.Operator, call.Unattended);
             context.SetAside.Note = call.SetAside.Add;
-            return new(await run(context) == 0);
+            var exit = await run(context);
+
+            // A move counts as done although its purge has failed, but not if that has harmed a live mailbox.
+            if (context.Saved.Alarm is { } alarm && exit == 0)
+            {
+                throw new MoveException(alarm);
+            }
+
+            return new(exit == 0);
         }
         catch (Exception exception) when (IsRefusal(exception))
         {

@@ -41,7 +41,7 @@ internal sealed class SetAsideWatch(Func<TextWriter, ClusterView> open, ILogger 
         }
 
         await using var context = cluster.OpenMoves(cluster.Settings.Own.Node);
-        await context.SetAside.TidyOnceAsync(stop);
+        await context.SetAside.ForgetGoneAsync(stop);
         foreach (var note in notes.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             logger.LogInformation("Set-aside mail: {Note}", note);

@@ -113,7 +113,7 @@ internal static class ProblemList
 
     private static IEnumerable<Finding> OfSetAside(IReadOnlyList<SetAsideFile> files)
     {
-        var waiting = files.Where(file => file is { Ends: null, Restored: null }).ToList();
+        var waiting = files.Where(file => file.NeedsDecision).ToList();
         if (waiting.Count > 0)
         {
             var named = string.Join(", ", waiting.Take(MostNames).Select(file => $"{file.User} in {file.Machine}:{file.Path}"));

@@ -22,7 +22,15 @@ internal sealed record ConsulKeys(string Prefix)
     public string LastPass(string id) => $"{Moves}{id}/last-pass";
 
     /// <summary>Exists while a command purges, merges or restores the user's mail. The digest fits into every Consul's URLs.</summary>
-    public string MailLock(string user) => $"{Moves}.locks/{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(user)))}";
+    public string MailLock(string user) => $"{Moves}.locks/{DigestOf(user)}";
+
+    /// <summary>The folder with the runs of <c>doveadm backup</c> that have not answered. No proxy may write here.</summary>
+    public string Backups => $"{Plans}.backups/";
+
+    public string BackupsOf(string user) => $"{Backups}{DigestOf(user)}/";
+
+    /// <summary>The record of an old copy that was too full to take it.</summary>
+    public string CopyRecord(string store, string user) => $"{Plans}.old-copies/{store}/{DigestOf(user)}";
 
     /// <summary>The folder that names the set-aside files which wait for an operator.</summary>
     public string SetAside => $"{Plans}.set-aside/";
@@ -100,6 +108,8 @@ internal sealed record ConsulKeys(string Prefix)
 
     public bool TryReadLoad(string key, out string store, out string server, out string node) =>
         TryReadReport(key, "load", out store, out server, out node);
+
+    private static string DigestOf(string user) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(user)));
 
     private bool TryReadReport(string key, string kind, out string store, out string server, out string node)
     {

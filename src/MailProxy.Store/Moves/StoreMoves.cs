@@ -274,7 +274,6 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
         {
             _deleting.ForgetOld();
             await DropStaleCopiesAsync(_stop.Token);
-            engine.Parts.MovedAside.DeleteEnded();
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {

@@ -88,7 +88,6 @@ internal sealed class StandbyJoin(StoreParts parts, PairWire wire, PairHello ser
     // Commands reach only the serving node, so it needs what moves have set aside while this node served.
     private void OfferMovedFiles()
     {
-        parts.MovedAside.DeleteEnded();
         if (serving.TakesMovedFiles)
         {
             foreach (var path in parts.MovedAside.Paths())

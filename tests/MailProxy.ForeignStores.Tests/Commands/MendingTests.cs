@@ -162,7 +162,7 @@ public sealed class MendingTests
         Assert.Empty(rig.New.Disk[Alice].Scripts.Texts);
         Assert.Contains("No mail of", await rig.DoAsync(Erase));
         Assert.Matches("new.* set aside +4 ", await rig.DoAsync(Locate));
-        Assert.All((await rig.AskAsync(new SetAsideRequest())).Files, file => Assert.Null(file.Ends));
+        Assert.All((await rig.AskAsync(new SetAsideRequest())).Files, file => Assert.True(file.IsDoubtful));
         await rig.DoAsync(new RestoreSetAsideRequest { User = Alice });
         Assert.Equal(["a", "b", "c"], rig.New.Bodies(Alice).Split(' ').Order());
         Assert.Equal("w", rig.New.Bodies(Alice, "Work"));

@@ -104,43 +104,25 @@ public sealed class SetAsideCommandTests
     }
 
     [Fact]
-    public async Task A_purge_deletes_ended_files_and_the_hints_of_those_that_are_gone()
+    public async Task A_purge_deletes_no_file_but_the_hints_of_those_that_are_gone()
     {
         await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
-        var ending = await WriteAsync(rig, "x", ends: true);
+        var deleted = await WriteAsync(rig, "x", SetAsideCauses.Deleted);
         File.Delete((await WriteAsync(rig, "y")).Path);
         Assert.Null(await ProblemAsync(rig));
         var staying = await WriteAsync(rig, "z");
-        rig.Clock.Leap(SetAsideFolder.Keep);
+        rig.Clock.Leap(TimeSpan.FromDays(400));
 
-        await rig.DoAsync(new PurgeUserRequest { User = Alice, DryRun = true });
-        Assert.True(File.Exists(ending.Path));
         await rig.DoAsync(new PurgeUserRequest { User = Alice });
 
-        Assert.Equal((false, true), (File.Exists(ending.Path), File.Exists(staying.Path)));
+        Assert.Equal((true, true), (File.Exists(deleted.Path), File.Exists(staying.Path)));
         Assert.EndsWith(staying.Name, Assert.Single(await rig.ExportAsync(Hints)).Key);
-    }
-
-    [Fact]
-    public async Task A_node_deletes_ended_files_by_itself()
-    {
-        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
-        var file = await WriteAsync(rig, "x", ends: true);
-        using var stop = new CancellationTokenSource();
-        var watching = new SetAsideWatch(notes => rig.Call(notes).Cluster, NullLogger.Instance, rig.Clock).RunAsync(stop.Token);
-        Assert.True(File.Exists(file.Path));
-
-        rig.Clock.Leap(SetAsideFolder.Keep);
-        await Eventually.TrueAsync(() => !File.Exists(file.Path), between: () => rig.Clock.Advance(TimeSpan.FromHours(1)));
-
-        await stop.CancelAsync();
-        await watching;
     }
 
     private static async Task<string?> ProblemAsync(MoveRig rig) =>
         (await rig.AskAsync(new StatusRequest())).Problems.SingleOrDefault(problem => problem.Kind == "mail_set_aside")?.Detail;
 
-    private static async Task<SetAsideFile> WriteAsync(MoveRig rig, string body, bool ends = false)
+    private static async Task<SetAsideFile> WriteAsync(MoveRig rig, string body, string cause = SetAsideCauses.Unexplained)
     {
         await using var context = rig.Open();
         using var content = new MemoryStream(Encoding.UTF8.GetBytes(MemoryStore.ContentOf(body)));
@@ -149,6 +131,6 @@ public sealed class SetAsideCommandTests
             new MailboxItem(Alice, "INBOX", default, 1, 2),
             new MessageItem(1, default, [], rig.Clock.GetUtcNow()) { Content = content },
         ];
-        return (await new LocalSetAside(context).WriteAsync(Alice, "new", ends, items.ToAsyncEnumerable(), Stop))!;
+        return (await new LocalSetAside(context).WriteAsync(Alice, "new", cause, items.ToAsyncEnumerable(), Stop))!;
     }
 }

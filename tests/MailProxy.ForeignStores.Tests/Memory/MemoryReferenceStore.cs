@@ -56,7 +56,7 @@ internal sealed class MemoryReferenceStore : MemoryStore
     public MemoryReferenceStore? SourceOf(StoredStage stage) =>
         stage.Source is null ? null : Network.Reach(new Uri(stage.From).Host) as MemoryReferenceStore;
 
-    /// <summary>What the real store does each hour: it drops abandoned staged copies, and deletes ended files.</summary>
+    /// <summary>What the real store does each hour: it drops abandoned staged copies.</summary>
     public void Sweep()
     {
         var now = Network.Time.GetUtcNow();
@@ -66,8 +66,6 @@ internal sealed class MemoryReferenceStore : MemoryStore
             {
                 Steps.DropStage(user, stage.Move, source: null);
             }
-
-            Disk[user] = Disk[user] with { SetAside = Disk[user].SetAside.RemoveAll(one => one.File.Ends <= now) };
         }
     }
 

@@ -170,7 +170,7 @@ public sealed class ReferenceContractTests
     {
         var copies = (await client.CopiesAsync(user, Stop))!;
         var isLeft = (await client.ListLeftBehindAsync("", Stop))!.Users.Any(one => one.User == user);
-        var files = (await client.ListSetAsideAsync(Stop))!.Where(file => file.User == user).Select(file => (file.Octets, file.Ends is null));
+        var files = (await client.ListSetAsideAsync(Stop))!.Where(file => file.User == user).Select(file => (file.Octets, file.Cause));
         var items = await client.ReadMailAsync(user, Stop).CountAsync(Stop);
         return $" old:{copies.Old?.Octets}:{isLeft} {copies.HasStagedMail} aside:{string.Join(',', files.Order())} items:{items}";
     }

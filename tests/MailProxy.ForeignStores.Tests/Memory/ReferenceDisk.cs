@@ -30,12 +30,13 @@ internal sealed class ReferenceDisk(MemoryStore store) : ICopyDisk
 
     public byte[] ReadRemains(Row message) => [];
 
-    public async Task<SetAsideFile?> SetAsideAsync(string user, bool isDeletedByUser, IEnumerable<MailItem> items, CancellationToken stop)
+    public async Task<SetAsideFile?> SetAsideAsync(string user, string cause, IEnumerable<MailItem> items, CancellationToken stop)
     {
         var now = store.Network.Time.GetUtcNow();
         var name = $"{user}_{store.Id}_{store.Network.NextNumber()}.tar";
-        var file = new SetAsideFile(user, store.Id, now, isDeletedByUser ? now + SetAsideFolder.Keep : null)
+        var file = new SetAsideFile(user, store.Id, now, Ends: null)
         {
+            Cause = cause,
             Name = name,
             Machine = store.Id,
             Path = $"/set-aside/moves/{name}",

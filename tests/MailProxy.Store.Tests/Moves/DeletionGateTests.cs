@@ -30,7 +30,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
 
         await PurgeAsync();
 
-        Assert.Equal("stays: b", await AsideAsync(Source));
+        Assert.Equal("doubtful: b", await AsideAsync(Source));
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
         var result = await PurgeAsync();
 
         Assert.Equal((2, 1), (result.Messages, result.Damaged));
-        Assert.DoesNotContain(result.Files, file => file.Ends is not null);
+        Assert.All(result.Files, file => Assert.True(file.IsDoubtful));
     }
 
     private static async Task MoveAsync(MoveNode from, MoveNode to, string move = Move, bool skipDamaged = false)
@@ -72,7 +72,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
         List<string> files = [];
         foreach (var file in (await node.Client.ListSetAsideAsync(Stop))!)
         {
-            files.Add((file.Ends is null ? "stays: " : "ends: ") + await TextOfAsync(node.Client.ReadSetAsideAsync(file.Name, Stop)));
+            files.Add((file.Cause == SetAsideCauses.Deleted ? "deleted: " : "doubtful: ") + await TextOfAsync(node.Client.ReadSetAsideAsync(file.Name, Stop)));
         }
 
         return string.Join(", ", files.Order(StringComparer.Ordinal));
@@ -135,7 +135,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
         }
 
         [Fact]
-        public async Task What_the_user_has_deleted_is_kept_for_30_days_without_a_warning()
+        public async Task What_the_user_has_deleted_is_kept_without_a_warning()
         {
             await Source.Store.SetScriptAsync("keep;");
             await MoveAsync(Source, Target);
@@ -145,12 +145,8 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
 
             await PurgeAsync();
 
-            Assert.Equal("ends: a keep;", await AsideAsync(Source));
+            Assert.Equal("deleted: a keep;", await AsideAsync(Source));
             Assert.Null(Source.Store.Engine.Examine());
-            _time.Advance(SetAsideFolder.Keep);
-            Source.Moves.Start();
-            _time.Advance(TimeSpan.FromHours(1));
-            await Eventually.TrueAsync(() => Source.Store.Engine.Parts.MovedAside.List().Count == 0);
         }
 
         [Fact]
@@ -160,7 +156,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
             var file = Assert.Single((await Source.Client.PurgeLeftBehindAsync(Alice, Move, Stop)).SetAside!);
 
             Assert.Empty((await PutBackAsync(Source.Store)).Problems);
-            Assert.Equal("stays: a b", await AsideAsync(Source));
+            Assert.Equal("doubtful: a b", await AsideAsync(Source));
             Assert.Equal(StoreWarningCode.MoveSetAside, Source.Store.Engine.Examine()?.Code);
             await Source.Client.NoteRestoredAsync(file.Name, Stop);
             Assert.Null(Source.Store.Engine.Examine());
@@ -193,7 +189,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
             Assert.Equal("a b c", await TextOfAsync(Source.Client.ReadMailAsync(Alice, Stop)));
 
             await MoveAsync(Target, Source, "back");
-            Assert.Equal("stays: a", await AsideAsync(Source));
+            Assert.Equal("doubtful: a", await AsideAsync(Source));
         }
 
         [Fact]
@@ -206,7 +202,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
 
             await MoveAsync(Target, Source, "back");
 
-            Assert.Equal(("ends: a", "b"), (await AsideAsync(Source), await TokensAsync(Source.Store)));
+            Assert.Equal(("deleted: a", "b"), (await AsideAsync(Source), await TokensAsync(Source.Store)));
         }
 
         [Fact]
@@ -217,7 +213,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
 
             await MoveAsync(Target, Source, "back", skipDamaged: true);
 
-            Assert.Equal("stays: a", await AsideAsync(Source));
+            Assert.Equal("doubtful: a", await AsideAsync(Source));
         }
 
         [Fact]
@@ -232,7 +228,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
             _time.Advance(TimeSpan.FromDays(2));
             Assert.Equal(1, await Target.Moves.DropStaleCopiesAsync(Stop));
 
-            Assert.Equal("ends: a, ends: b", await AsideAsync(Target));
+            Assert.Equal("deleted: a, deleted: b", await AsideAsync(Target));
         }
 
         [Fact]
@@ -247,7 +243,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
 
             await MoveAsync(Source, Target);
 
-            Assert.Equal(("stays: c", "a b d"), (await AsideAsync(Target), await TokensAsync(Target.Store)));
+            Assert.Equal(("doubtful: c", "a b d"), (await AsideAsync(Target), await TokensAsync(Target.Store)));
             await Target.Store.Engine.DrainGarbageAsync();
             Assert.Equal(3, Target.Store.StoredLinks());
         }
@@ -292,7 +288,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
 
             await MoveAsync(Source, Target);
 
-            Assert.Equal(("stays: a keep;", "b"), (await AsideAsync(Target), await TokensAsync(Target.Store)));
+            Assert.Equal(("doubtful: a keep;", "b"), (await AsideAsync(Target), await TokensAsync(Target.Store)));
         }
     }
 }

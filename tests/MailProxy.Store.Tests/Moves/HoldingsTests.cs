@@ -56,7 +56,7 @@ public abstract class HoldingsTests(EngineKind engine) : TwoStores(engine)
         var result = await Source.Client.EraseAsync(Alice, "erase", Stop);
         await Source.RestartAsync();
 
-        Assert.True(result is { Messages: 1, Files: [{ Messages: 1, Ends: null }] });
+        Assert.True(result is { Messages: 1, Files: [{ Messages: 1, IsDoubtful: true }] });
         Assert.Contains("closed", await File.ReadAllTextAsync(result.Files[0].Path, Stop), StringComparison.Ordinal);
         Assert.Empty((await Source.Client.ListHoldingsAsync("", Stop))!.Users);
     }

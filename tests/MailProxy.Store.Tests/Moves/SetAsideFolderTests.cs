@@ -24,7 +24,7 @@ public sealed class SetAsideFolderTests : IDisposable
     public async Task Files_stay_in_the_folder_and_only_their_owner_can_read_them()
     {
         const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        var file = await WriteAsync(ends: false, "../a/b@example.org");
+        var file = await WriteAsync("../a/b@example.org");
 
         Assert.Equal(file, Assert.Single(Aside.List()));
         Assert.Equal([Own, Own], Directory.GetFiles(Aside.Folder).Select(File.GetUnixFileMode));
@@ -35,49 +35,45 @@ public sealed class SetAsideFolderTests : IDisposable
     public async Task Below_the_floor_nothing_is_written()
     {
         _floor = long.MaxValue;
-        await Assert.ThrowsAsync<IOException>(() => WriteAsync(ends: false));
+        await Assert.ThrowsAsync<IOException>(() => WriteAsync());
         Assert.Empty(Directory.GetFiles(Aside.Folder));
     }
 
     [Fact]
-    public async Task Only_what_the_user_has_deleted_ends_and_only_after_30_days()
+    public async Task A_file_to_which_an_older_version_gave_an_end_has_none_and_counts_as_deleted_mail()
     {
-        var ending = await WriteAsync(ends: true);
-        var staying = await WriteAsync(ends: false);
-        _time.Advance(TimeSpan.FromDays(30) - TimeSpan.FromSeconds(1));
-        Assert.Empty(Aside.DeleteEnded());
-        _time.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal([ending], Aside.DeleteEnded());
-        Assert.Equal([staying], Aside.List());
+        var description = Path.ChangeExtension((await WriteAsync()).Path, ".json");
+        const string Older = """{"user":"a","store":"b","time":"2000-01-01T00:00:00Z","ends":"2000-01-31T00:00:00Z"}""";
+        await File.WriteAllTextAsync(description, Older, Stop);
+
+        Assert.True(Assert.Single(Aside.List()) is { Ends: null, Cause: SetAsideCauses.Deleted, IsDoubtful: false });
     }
 
     [Theory]
     [InlineData(null)]
     [InlineData("")]
     [InlineData("{}")]
-    public async Task A_file_that_has_lost_its_description_is_listed_and_never_ends(string? text)
+    public async Task A_file_that_has_lost_its_description_is_listed_as_doubtful(string? text)
     {
-        var description = Path.ChangeExtension((await WriteAsync(ends: true)).Path, ".json");
+        var description = Path.ChangeExtension((await WriteAsync()).Path, ".json");
         File.Delete(description);
         if (text is not null)
         {
             await File.WriteAllTextAsync(description, text, Stop);
         }
 
-        _time.Advance(TimeSpan.FromDays(400));
-        Assert.Empty(Aside.DeleteEnded());
-        Assert.Equal(Alice, Assert.Single(Aside.List()).User);
+        Assert.True(Assert.Single(Aside.List()) is { User: Alice, IsDoubtful: true });
     }
 
     [Fact]
     public async Task A_store_restores_a_file_like_a_backup()
     {
         await using var store = await OpenAsync();
-        await Faults.RestoreAsync(store, await File.ReadAllBytesAsync((await WriteAsync(ends: true)).Path, Stop));
+        await Faults.RestoreAsync(store, await File.ReadAllBytesAsync((await WriteAsync()).Path, Stop));
         Assert.Equal("a", await Faults.TokensAsync(store));
     }
 
-    private async Task<SetAsideFile> WriteAsync(bool ends, string user = Alice)
+    private async Task<SetAsideFile> WriteAsync(string user = Alice)
     {
         using var content = new MemoryStream(Encoding.ASCII.GetBytes(Faults.Mail("a")));
         MailItem[] items =
@@ -85,6 +81,6 @@ public sealed class SetAsideFolderTests : IDisposable
             new MailboxItem(user, "INBOX", SpecialUse.None, 7, 2),
             new MessageItem(1, MessageFlags.Seen, [], _time.GetUtcNow()) { Content = content },
         ];
-        return (await Aside.WriteAsync(user, "store-1", ends, items.ToAsyncEnumerable(), Stop))!;
+        return (await Aside.WriteAsync(user, "store-1", SetAsideCauses.Deleted, items.ToAsyncEnumerable(), Stop))!;
     }
 }

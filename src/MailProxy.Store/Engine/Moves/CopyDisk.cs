@@ -23,11 +23,11 @@ internal sealed class CopyDisk(StoreParts parts, string store) : ICopyDisk
         return remains.ToArray();
     }
 
-    public async Task<SetAsideFile?> SetAsideAsync(string user, bool isDeletedByUser, IEnumerable<MailItem> items, CancellationToken stop)
+    public async Task<SetAsideFile?> SetAsideAsync(string user, string cause, IEnumerable<MailItem> items, CancellationToken stop)
     {
         try
         {
-            return await parts.MovedAside.WriteAsync(user, store, isDeletedByUser, items.ToAsyncEnumerable(), stop);
+            return await parts.MovedAside.WriteAsync(user, store, cause, items.ToAsyncEnumerable(), stop);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -3,7 +3,7 @@ namespace MailProxy.Store.Engine.Moves;
 /// <summary>Tells the <see cref="DeletionGate"/> for each step of a move what goes, what stays, and what is in doubt.</summary>
 internal static class DeletionCases
 {
-    /// <summary>The proof of a request that brings none. With it, all is set aside without an end.</summary>
+    /// <summary>The proof of a request that brings none. With it, all is set aside as unexplained.</summary>
     public static LiveMail NoProof { get; } = new("", [], []);
 
     public static DeletionTerms OfPurge(ForwardingRecord fence, DeletionRequest? request) => new(
@@ -48,7 +48,8 @@ internal static class DeletionCases
         var twins = after.Only((_, message) => sizes.Contains(message.Entry.Size) && hints.Contains(hintOf(message)));
 
         var wereUidsReused = before.Folders.Any(folder => folder.IsDisplaced);
-        terms = terms with { IsInDoubt = terms.IsInDoubt || wereUidsReused };
+        var keepsSome = before.Messages.Any(message => links.Contains(message.Link));
+        terms = terms with { IsInDoubt = terms.IsInDoubt || wereUidsReused, IsPart = keepsSome };
         return gate.ClearAsync(going, gate.Reader.Digest(twins, stop), terms, stop);
     }
 

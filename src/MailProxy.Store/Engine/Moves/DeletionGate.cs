@@ -7,7 +7,7 @@ namespace MailProxy.Store.Engine.Moves;
 internal sealed class DeletionGate(string user, ICopyDisk disk)
 {
     // A move back asks before its hold and again at the activation. Nothing is written twice.
-    private readonly HashSet<(ulong Link, bool Ends)> _setAside = [];
+    private readonly HashSet<(ulong Link, string Cause)> _setAside = [];
 
     public CopyReader Reader { get; } = new(user, disk);
 
@@ -15,11 +15,11 @@ internal sealed class DeletionGate(string user, ICopyDisk disk)
     /// <param name="staying">What the serving store has just read, or what the new copy has.</param>
     public async Task<Clearance> ClearAsync(MailCopy going, LiveMail staying, DeletionTerms terms, CancellationToken stop)
     {
-        var (deletedByUser, unexplained) = FindMissing(going, staying, terms, stop);
+        var (deletedByUser, unexplained, cause) = FindMissing(going, staying, terms, stop);
         SetAsideFile?[] files =
         [
-            await SetAsideAsync(deletedByUser, ends: true, stop),
-            await SetAsideAsync(unexplained, ends: false, stop),
+            await SetAsideAsync(deletedByUser, cause, stop),
+            await SetAsideAsync(unexplained, SetAsideCauses.Unexplained, stop),
         ];
         return new Clearance(going, Count(going, [deletedByUser, unexplained], stop) with { Files = [.. files.OfType<SetAsideFile>()] });
     }
@@ -27,11 +27,12 @@ internal sealed class DeletionGate(string user, ICopyDisk disk)
     /// <summary>The dry run of <see cref="ClearAsync"/>.</summary>
     public DeletionResult Foretell(MailCopy going, LiveMail staying, DeletionTerms terms, CancellationToken stop)
     {
-        var (deletedByUser, unexplained) = FindMissing(going, staying, terms, stop);
+        var (deletedByUser, unexplained, _) = FindMissing(going, staying, terms, stop);
         return Count(going, [deletedByUser, unexplained], stop);
     }
 
-    private (MailCopy DeletedByUser, MailCopy Unexplained) FindMissing(
+    // The cause is that of the first part.
+    private (MailCopy DeletedByUser, MailCopy Unexplained, string Cause) FindMissing(
         MailCopy going, LiveMail staying, DeletionTerms terms, CancellationToken stop)
     {
         var digests = Reader.Digest(going, stop).Folders;
@@ -55,7 +56,8 @@ internal sealed class DeletionGate(string user, ICopyDisk disk)
 
             var name = folder.Name == CopyFolder.Unnamed ? comparison.SuccessorOf(digested)?.Name : null;
             var part = folder with { Name = name ?? folder.Name, Messages = missing };
-            if (absence == Absence.DeletedByUser && readable == missing.Count && !folder.IsDisplaced && !terms.IsInDoubt)
+            var isReplaced = folder.IsDisplaced && comparison.SuccessorOf(digested) is not null;
+            if (absence <= Absence.Emptied && readable == missing.Count && !isReplaced && !terms.IsInDoubt)
             {
                 deletedByUser.Add(part);
             }
@@ -66,24 +68,25 @@ internal sealed class DeletionGate(string user, ICopyDisk disk)
         }
 
         var scripts = comparison.Missing(going.Scripts);
-        if (comparison.AreScriptsDeletedByUser && !terms.IsInDoubt && !terms.IsLiveForeign)
+        var cause = comparison.IsEmptied && !terms.IsPart ? SetAsideCauses.Emptied : SetAsideCauses.Deleted;
+        if (comparison.OfScripts <= Absence.Emptied && !terms.IsInDoubt && !terms.IsLiveForeign)
         {
-            return (new(deletedByUser, scripts), new(unexplained, UserScripts.None));
+            return (new(deletedByUser, scripts), new(unexplained, UserScripts.None), cause);
         }
 
-        return (new(deletedByUser, UserScripts.None), new(unexplained, scripts));
+        return (new(deletedByUser, UserScripts.None), new(unexplained, scripts), cause);
     }
 
-    private async Task<SetAsideFile?> SetAsideAsync(MailCopy missing, bool ends, CancellationToken stop)
+    private async Task<SetAsideFile?> SetAsideAsync(MailCopy missing, string cause, CancellationToken stop)
     {
-        var due = missing.Only((_, message) => !_setAside.Contains((message.Link, ends)));
+        var due = missing.Only((_, message) => !_setAside.Contains((message.Link, cause)));
         if (due.IsEmpty)
         {
             return null;
         }
 
-        var file = await disk.SetAsideAsync(user, ends, Reader.Read(due, withRemains: true, stop), stop);
-        _setAside.UnionWith(due.Messages.Select(message => (message.Link, ends)));
+        var file = await disk.SetAsideAsync(user, cause, Reader.Read(due, withRemains: true, stop), stop);
+        _setAside.UnionWith(due.Messages.Select(message => (message.Link, cause)));
         return file;
     }
 
@@ -98,9 +101,11 @@ internal sealed class DeletionGate(string user, ICopyDisk disk)
 /// <summary>Says that this mail may be deleted. Only the <see cref="DeletionGate"/> makes one.</summary>
 internal sealed record Clearance(MailCopy Mail, DeletionResult Result);
 
-/// <param name="IsInDoubt">True if UIDs cannot show what the user has deleted, so that no file may end.</param>
+/// <param name="IsInDoubt">True if UIDs cannot show what the user has deleted, so that each file is doubtful.</param>
 /// <param name="RefusesParted">True to refuse if mail is missing in a mailbox that does not continue the copy.</param>
 /// <param name="IsLiveForeign">
 /// True if another kind of server has the user. It may have refused a script, or lost its disk since its INBOX was read.
 /// </param>
-internal readonly record struct DeletionTerms(bool IsInDoubt, bool RefusesParted = false, bool IsLiveForeign = false);
+/// <param name="IsPart">True if other mail of the copy stays, so that the mailbox has not been emptied.</param>
+internal readonly record struct DeletionTerms(
+    bool IsInDoubt, bool RefusesParted = false, bool IsLiveForeign = false, bool IsPart = false);

@@ -68,13 +68,17 @@ internal sealed class EngineMoves(StoreParts parts)
         using var view = new UserCopyView(parts, user);
         var hasStagedMail = view.ReadNames()?.Scripts is { Texts.IsEmpty: false }
             || view.Staged.Mailboxes.Values.Any(node => parts.Database.ReadMessages(node.Mailbox!.Id, most: 1).Count > 0);
+        var copies = new KeptCopies(null, hasStagedMail)
+        {
+            IsMaildirBehind = parts.Database.Get(StoreTable.Unwritten, Encoding.UTF8.GetBytes(user)) is not null,
+        };
         if (view.Record.Fence is not { } fence || !UserList.HasAnything(user))
         {
-            return new(null, hasStagedMail);
+            return copies;
         }
 
         var (messages, octets) = UserList.Weigh(user);
-        return new(new(fence.Time, messages, octets), hasStagedMail);
+        return copies with { Old = new(fence.Time, messages, octets) };
     }
 
     public UserList UserList => new(parts);

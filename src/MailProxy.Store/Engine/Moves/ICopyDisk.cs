@@ -10,5 +10,5 @@ internal interface ICopyDisk
     byte[] ReadRemains(StoredMessage message);
 
     /// <inheritdoc cref="SetAsideFolder.WriteAsync"/>
-    Task<SetAsideFile?> SetAsideAsync(string user, bool isDeletedByUser, IEnumerable<MailItem> items, CancellationToken stop);
+    Task<SetAsideFile?> SetAsideAsync(string user, string cause, IEnumerable<MailItem> items, CancellationToken stop);
 }

@@ -12,13 +12,11 @@ internal sealed class MovedAside(DataFolder data)
 
     public SetAsideFile? Find(string name) => List().FirstOrDefault(file => file.Name == name);
 
-    public void DeleteEnded() => _folder.DeleteEnded();
-
     /// <inheritdoc cref="SetAsideFolder.WriteAsync"/>
     public async Task<SetAsideFile?> WriteAsync(
-        string user, string store, bool isDeletedByUser, IAsyncEnumerable<MailItem> items, CancellationToken stop)
+        string user, string store, string cause, IAsyncEnumerable<MailItem> items, CancellationToken stop)
     {
-        var file = await _folder.WriteAsync(user, store, isDeletedByUser, items, stop);
+        var file = await _folder.WriteAsync(user, store, cause, items, stop);
         if (file is not null)
         {
             data.Logger.LogInformation("A move has set aside mail of {User} in {File}", user, file.Path);
@@ -52,7 +50,7 @@ internal sealed class MovedAside(DataFolder data)
             var changed = Directory.GetLastWriteTimeUtc(_folder.Folder);
             if (changed != _examined)
             {
-                _warning = WarningOf([.. List().Where(file => file is { Ends: null, Restored: null })]);
+                _warning = WarningOf([.. List().Where(file => file.NeedsDecision)]);
                 _examined = changed;
             }
 

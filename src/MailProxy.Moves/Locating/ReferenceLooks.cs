@@ -1,7 +1,7 @@
 namespace MailProxy.Moves.Locating;
 
-/// <summary>Asks a store of any kind what it has of users. This creates nothing there. A failure becomes a <see cref="StoreMail.Doubt"/>.</summary>
-internal sealed class StoreLooks(MoveContext context)
+/// <summary>Asks a reference store what it has of users. This creates nothing there.</summary>
+internal sealed class ReferenceLooks(MoveContext context)
 {
     private const int AtOnce = 4;
 
@@ -22,27 +22,9 @@ internal sealed class StoreLooks(MoveContext context)
         };
     }
 
-    /// <summary>Returns an answer for each user, in their order.</summary>
-    /// <param name="users">Canonical names.</param>
-    public async Task<IReadOnlyList<StoreMail>> LookAsync(StoreNode store, IReadOnlyList<string> users, CancellationToken stop)
-    {
-        List<Look> looks = [];
-        foreach (var user in users)
-        {
-            looks.Add(new(user, (await context.RereadAsync(user, stop))?.Login?.Name ?? user));
-        }
-
-        return await LookAsync(store, looks, stop);
-    }
-
     /// <summary>Returns an answer for each look, in their order.</summary>
     public async Task<IReadOnlyList<StoreMail>> LookAsync(StoreNode store, IReadOnlyList<Look> looks, CancellationToken stop)
     {
-        if (StoreKinds.Of(store) != StoreKind.Reference)
-        {
-            return await context.Foreign.Copies.LookAsync(context, store, looks, stop);
-        }
-
         var answers = new StoreMail[looks.Count];
         await Parallel.ForAsync(
             0, looks.Count, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stop },

@@ -1,0 +1,43 @@
+using MailProxy.Routing;
+
+namespace MailProxy.Moves.Ledger;
+
+/// <summary>
+/// Keeps each <see cref="BackupRecord"/> in Consul. Its value is an array with one record, because every version takes
+/// an object in this folder for a plan.
+/// </summary>
+internal sealed class BackupLedger(RetryingConsul consul)
+{
+    /// <param name="user">Null for all users.</param>
+    /// <exception cref="MoveException">A record cannot be read, so it is not known which backups may run.</exception>
+    public async Task<List<BackupRecord>> ListAsync(string? user, CancellationToken stop)
+    {
+        var folder = user is null ? consul.Keys.Backups : consul.Keys.BackupsOf(user);
+        return [.. (await consul.ListAsync(folder, stop)).Select(Read)];
+    }
+
+    public Task WriteAsync(BackupRecord record, CancellationToken stop)
+    {
+        var value = JsonSerializer.SerializeToUtf8Bytes([record], MovesJson.Default.BackupRecordArray);
+        return consul.RunAsync(() => consul.Client.Kv.PutAsync(KeyOf(record), value, stop), stop);
+    }
+
+    public Task DeleteAsync(BackupRecord record, CancellationToken stop) =>
+        consul.RunAsync(() => consul.Client.Kv.DeleteAsync(KeyOf(record), stop), stop);
+
+    private string KeyOf(BackupRecord record) => consul.Keys.BackupsOf(record.User) + record.Id;
+
+    private BackupRecord Read(KvPair pair)
+    {
+        if (OperatorText.TryRead(pair.Value, out var text, out _)
+            && OperatorText.TryReadJson(text, MovesJson.Default.BackupRecordArray, out var value, out _)
+            && value is [{ Id: not null, User: not null, Store: not null, Address: not null, Move: not null } record]
+            && pair.Key == KeyOf(record))
+        {
+            return record;
+        }
+
+        throw new MoveException(
+            $"Consul key {PrintableText.Of(pair.Key)} is no record of a doveadm backup. Delete it if no backup is running.");
+    }
+}
