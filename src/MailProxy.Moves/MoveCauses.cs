@@ -27,6 +27,7 @@ internal static class MoveCauses
     public const string Sharing = "sharing";
     public const string Size = "size";
     public const string StrayBackup = "stray-backup";
+    public const string Unmerged = "unmerged";
 }
 
 /// <summary>Something that a move will not keep, or that the user will notice.</summary>

@@ -214,6 +214,10 @@ internal static class OperationTable
         Operation.Of<ServerCaughtUpRequest, ServerStateAnswer>(
             "servers caught-up", "Say that a server's copy has all mail, so that it may take over.", Effect.Changes, StandbyOperations.SetCaughtUpAsync,
             new ApiRoute("POST", "/servers/{store}/{server}/caught-up", "Say that a server's copy has all mail.")) with { Json = OperationJson.Line },
+        Operation.Of<ServerLostRequest, ServerStateAnswer>(
+            "servers lost", "Give up the mail that only a failed server has, so that purges at its store go on.", Effect.Changes,
+            StandbyOperations.SetLostAsync,
+            new ApiRoute("POST", "/servers/{store}/{server}/lost", "Give up the mail that only a failed server has.")) with { Json = OperationJson.Line },
 
         Operation.Of<SlotsRequest, SlotsAnswer>(
             "slots", "Show which store has which slots, or change it.", Effect.Looks, StoreOperations.ListSlotsAsync,

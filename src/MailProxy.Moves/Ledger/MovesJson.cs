@@ -10,6 +10,7 @@ namespace MailProxy.Moves.Ledger;
 [JsonSerializable(typeof(Room.StoreRoom))]
 [JsonSerializable(typeof(PlanDocument))]
 [JsonSerializable(typeof(JobRecord))]
+[JsonSerializable(typeof(PairDocument))]
 [JsonSerializable(typeof(SetAsideFile[]))]
 [JsonSerializable(typeof(BackupRecord[]))]
 [JsonSerializable(typeof(Locating.SearchRecord[]))]

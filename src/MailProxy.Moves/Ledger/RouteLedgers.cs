@@ -26,6 +26,8 @@ internal sealed class RouteLedgers(RetryingConsul consul) : IDisposable
 
     public ServingProxies Proxies { get; } = new(consul);
 
+    public ServerLedger Servers { get; } = new(consul);
+
     public Room.RoomLedger Rooms { get; } = new(consul);
 
     public SetAsideHints SetAside { get; } = new(consul);

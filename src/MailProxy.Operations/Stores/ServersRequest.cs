@@ -35,6 +35,8 @@ public sealed record ServerOnlineRequest : ServerStateRequest;
 
 public sealed record ServerCaughtUpRequest : ServerStateRequest;
 
+public sealed record ServerLostRequest : ServerStateRequest;
+
 public sealed record SwitchServerRequest : ServerStateRequest
 {
     [Option("Do not wait until the server has caught up. Users miss the mail that it lacks.")]

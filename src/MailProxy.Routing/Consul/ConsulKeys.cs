@@ -88,6 +88,9 @@ internal sealed record ConsulKeys(string Prefix)
 
     public string Pair(string store) => $"{Prefix}/pairs/{store}";
 
+    /// <summary>The key that names the node of a pair which an operator has declared lost.</summary>
+    public string LostNode(string store) => $"{Plans}.lost/{store}";
+
     /// <summary>The key with the id of the data folder from which a reference store serves.</summary>
     public string Identity(string store) => $"{Prefix}/identities/{store}";
 

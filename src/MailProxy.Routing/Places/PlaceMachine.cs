@@ -188,7 +188,7 @@ internal static class PlaceMachine
 
     // A server that Consul no longer lists stays in the table until its state is Gone, because users who are pinned to it may still be there.
     private static bool IsWanted(PlaceScene scene, PlaceServer server) =>
-        scene.Listed.ContainsKey(server.Name) || server.Fence > 0 || server.State != ServerState.Gone;
+        scene.Listed.ContainsKey(server.Name) || server.Fence > 0 || server.State != ServerState.Gone || server.IsUnmerged;
 
     internal static PlaceStep? Command(PlaceScene scene, PlaceTable table)
     {

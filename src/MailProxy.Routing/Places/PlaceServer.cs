@@ -36,6 +36,12 @@ public sealed record PlaceServer(string Name, ServerState State, DateTimeOffset 
     /// <summary>With a standby: true if this server's copy may lack mail, so that it gets no users.</summary>
     public bool IsBehind { get; init; }
 
+    /// <summary>With a standby: true if this server has served, and nobody has confirmed since that its mail was copied.</summary>
+    public bool HasServed { get; init; }
+
+    /// <summary>True if this server may have the only copy of some mail. While it is not behind, the replication is trusted.</summary>
+    public bool IsUnmerged => HasServed && IsBehind;
+
     public SwitchOrder Switch { get; init; }
 
     /// <summary>The epoch to pass to the program that promotes this server's copy. Users wait until it is 0 again.</summary>

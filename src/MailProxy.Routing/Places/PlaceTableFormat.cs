@@ -76,6 +76,9 @@ internal static class PlaceTableFormat
                 IsSpared = server.Spared == true && state == ServerState.Leaving,
                 FailedAt = server.Failed,
                 IsBehind = server.Behind == true,
+
+                // Version 1.1.0 does not write this field.
+                HasServed = server.Served ?? server.Behind == true,
                 Switch = ValueOf<SwitchOrder>(server.Switch) ?? SwitchOrder.None,
                 Promote = server.Promote ?? 0,
             });
@@ -108,7 +111,8 @@ internal static class PlaceTableFormat
         NullIfZero(server.Fence), NullIfZero(server.Lift), NullIfZero(server.Taken), Ranges(table.Count, place => table.OwnerOf(place) == index),
         Ranges(table.Count, place => table.NextOf(place) == index && table.OwnerOf(place) != index), server.Rest,
         server.IsSpared ? true : null, server.FailedAt, server.IsBehind ? true : null,
-        server.Switch == SwitchOrder.None ? null : NameOf(server.Switch), NullIfZero(server.Promote));
+        server.Switch == SwitchOrder.None ? null : NameOf(server.Switch), NullIfZero(server.Promote),
+        server.HasServed || server.IsBehind ? server.HasServed : null);
 
     private static string NameOf(Enum value) => value.ToString().ToLowerInvariant();
 
@@ -178,4 +182,4 @@ internal sealed record PlaceDocument(
 /// <summary>A server in the JSON value of the Consul key <c>mailproxy/places/STORE</c>.</summary>
 internal sealed record PlaceServerDocument(
     string? Name, string? State, DateTimeOffset Since, string? Why, bool? Drained, long? Fence, long? Lift, long? Taken, string? Places, string? Gets,
-    ServerRest? Rest, bool? Spared, DateTimeOffset? Failed, bool? Behind, string? Switch, long? Promote);
+    ServerRest? Rest, bool? Spared, DateTimeOffset? Failed, bool? Behind, string? Switch, long? Promote, bool? Served);

@@ -47,11 +47,17 @@ internal static class StandbyMachine
     {
         var next = change.Owners[0];
         var isInStep = !before.Serving!.IsOut && before.Servers[next].Switch == SwitchOrder.Planned;
+        var isCopied = isInStep && scene.HasCatchUp;
         for (var index = 0; index < change.Servers.Count; index++)
         {
             var server = change.Servers[index] with { Switch = SwitchOrder.None, Promote = 0 };
+            if (index == before.OwnerOf(0))
+            {
+                server = server with { HasServed = !isCopied };
+            }
+
             change.Servers[index] = index == next
-                ? server with { IsBehind = false, Promote = scene.HasPromote ? change.Epoch : 0, Since = scene.Now, Why = "" }
+                ? server with { IsBehind = false, HasServed = false, Promote = scene.HasPromote ? change.Epoch : 0, Since = scene.Now, Why = "" }
                 : server with { IsBehind = server.IsBehind || !isInStep };
         }
     }
@@ -137,7 +143,7 @@ internal static class StandbyMachine
 
         var change = new PlaceChange(table, scene.Self);
         var index = table.IndexOf(done.Server);
-        change.Servers[index] = change.Servers[index] with { IsBehind = false, Promote = 0, Why = "" };
+        change.Servers[index] = change.Servers[index] with { IsBehind = false, HasServed = false, Promote = 0, Why = "" };
         return PlaceStep.Write(change.Done());
     }
 
@@ -153,7 +159,7 @@ internal static class StandbyMachine
             change.Servers.Add(new PlaceServer(added, ServerState.Up, scene.Now, "it is new") { IsBehind = true });
         }
 
-        var next = change.Done(server => scene.Listed.ContainsKey(server.Name) || server.Fence > 0);
+        var next = change.Done(server => scene.Listed.ContainsKey(server.Name) || server.Fence > 0 || server.IsUnmerged);
         return next.Servers.SequenceEqual(table.Servers) ? null : PlaceStep.Write(next);
     }
 

@@ -32,6 +32,21 @@ public sealed record PairRecord(ulong Term, string Serving, string Host, int Por
 
     public ulong Position { get; init; }
 
+    /// <summary>The node that was away at a promotion, and has not joined since. Operators' commands read this.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public UnmergedNode? Unmerged { get; init; }
+
     [JsonIgnore]
     public ulong Version { get; init; }
+
+    /// <summary>A node that has joined has set aside what only it had. Its name may have another address by then.</summary>
+    internal PairRecord WithStandby(string? standby)
+    {
+        var hasJoined = standby is not null && standby.Split('/')[^1] == Unmerged?.Name.Split('/')[^1];
+        return this with { Standby = standby, Unmerged = hasJoined ? null : Unmerged };
+    }
 }
+
+/// <summary>A node that may have the only copy of acknowledged mail.</summary>
+/// <param name="Term">The term of the promotion.</param>
+public sealed record UnmergedNode(string Name, ulong Term);

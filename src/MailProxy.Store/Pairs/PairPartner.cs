@@ -67,6 +67,7 @@ internal sealed class PairPartner
         Change = Math.Max(before?.Change ?? 0, SeenChange) + 1,
         TermId = history.Terms[^1].Id,
         Position = history.Position,
+        Unmerged = before?.Unmerged?.Name == Name ? null : before?.Unmerged,
         Version = before?.Version ?? 0,
     };
 

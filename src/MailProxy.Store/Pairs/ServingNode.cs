@@ -261,7 +261,8 @@ public sealed class ServingNode : IAsyncDisposable
                     return true;
                 }
 
-                if (await _partner.TryWriteAsync(_partner.AsServing(record, Term, Engine.Parts.History.Current!) with { Standby = _standby }, _stop.Token))
+                var next = _partner.AsServing(record, Term, Engine.Parts.History.Current!).WithStandby(_standby);
+                if (await _partner.TryWriteAsync(next, _stop.Token))
                 {
                     if (!isOwn || record!.Change + 1 < _partner.SeenChange)
                     {

@@ -74,11 +74,19 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
 
         var partner = new PairPartner(folders, role, network, book, logger);
         var setback = new Setback(own.History?.Time ?? Setback.LongAgo.ToUnixTimeSeconds());
-        _ = await new TermStart(copy.Parts, partner).TryBeginAsync(await book.ReadAsync(stop), 0, TermKind.Promoted, setback, WriteAsync)
+        var before = await book.ReadAsync(stop);
+        var other = before is not null && before.Serving != partner.Name ? before.Serving : partner.Other;
+        var hasAllMail = new TurnRules(partner, own, before).IsVouched;
+        _ = await new TermStart(copy.Parts, partner).TryBeginAsync(before, 0, TermKind.Promoted, setback, WriteAsync)
             ?? throw new IOException("The other node has just changed the pair's record, so it is alive. This node was not promoted.");
 
         async Task<bool> WriteAsync(PairRecord record)
         {
+            if (!hasAllMail && other is not null)
+            {
+                record = record with { Unmerged = new(other, record.Term) };
+            }
+
             var isWritten = await book.TryWriteAsync(record, stop);
             partner.Accept(record);
             return isWritten;

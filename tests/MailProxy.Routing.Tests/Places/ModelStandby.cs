@@ -66,6 +66,7 @@ internal sealed class ModelStandby(bool hasPrograms)
         Require(!standby.IsBehind || after.Servers[index].IsBehind || hasCaughtUp, "only an operator or the program ends being behind");
         if (after.OwnerOf(0) != index)
         {
+            Require(!standby.HasServed || after.Servers[index].HasServed || hasCaughtUp, "only an operator or the program ends being unmerged");
             return;
         }
 
@@ -75,6 +76,7 @@ internal sealed class ModelStandby(bool hasPrograms)
         Require(serving.IsOut || standby.Switch != SwitchOrder.None, "users leave a working server only by an order");
         Require(isPlanned || after.Servers[1 - index].IsBehind, "a server is behind after a takeover");
         Require(!isPlanned || (scene.HaveConfirmed(before.Epoch) && hasCaughtUp == hasPrograms), "a planned switch waits for hold and program");
+        Require(isPlanned || after.Servers[1 - index].IsUnmerged, "a server is unmerged after a takeover");
         Require(after.Serving!.Promote > 0 == hasPrograms, "the copy is promoted");
     }
 }

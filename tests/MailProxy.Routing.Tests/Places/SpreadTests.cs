@@ -61,6 +61,19 @@ public sealed class SpreadTests
         Assert.Equal("mail-2", table.Serving?.Name);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_standby_that_Consul_no_longer_lists_stays_in_the_table_only_if_it_has_served(bool hasServed)
+    {
+        var scene = ToStandby.Settled();
+        var change = new PlaceChange(scene.Table!, "proxy-1");
+        change.Servers[0] = change.Servers[0] with { HasServed = hasServed };
+
+        var table = scene.Confirmed(PlaceStep.Write(change.Done())).Without("mail-1").Settled().Table!;
+
+        Assert.Equal(hasServed, table.Servers.Any(server => server is { Name: "mail-1", IsUnmerged: true }));
+        Assert.Equal(hasServed ? 2 : 1, table.Servers.Count);
+    }
+
     [Fact]
     public void A_table_with_a_standby_is_read_back_and_lacks_the_list_that_older_proxies_need()
     {

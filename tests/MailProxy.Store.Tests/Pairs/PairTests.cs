@@ -111,9 +111,12 @@ public sealed class PairTests
         await second.Waiting.PromoteAsync(Stop);
         var promoted = await second.Start().StoreAsync();
         await promoted.DeliverAsync("three", Alice);
+        var unmerged = _book.Record!.Unmerged;
 
         first.Start();
         await Eventually.TrueAsync(() => _book.Record!.Standby is not null);
+        Assert.Equal(_book.Record!.Standby, unmerged?.Name);
+        Assert.Null(_book.Record.Unmerged);
         await second.StopAsync();
         await using var inbox = await (await first.StoreAsync()).MailboxAsync(Alice);
         Assert.Equal(("one", "three", 2), (await ContentAsync(inbox, 1), await ContentAsync(inbox, Uids(inbox)[1]), Uids(inbox).Count));

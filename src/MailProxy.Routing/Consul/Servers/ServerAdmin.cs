@@ -78,6 +78,18 @@ public sealed class ServerAdmin
         },
         cancellationToken);
 
+    /// <summary>Says that a standby has no mail that the serving server still has to get: it is merged, or lost.</summary>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    /// <exception cref="InvalidOperationException">The store has no standby, or no server with this name.</exception>
+    public Task SetMergedAsync(string store, string server, CancellationToken cancellationToken) => ChangeAsync(
+        store, server,
+        (table, known) =>
+        {
+            RequireStandby(store, table);
+            return known with { HasServed = false };
+        },
+        cancellationToken);
+
     /// <summary>Has the proxies give all users of a store to its standby. For the serving server, a forced order ends the wait for its promotion.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     /// <exception cref="InvalidOperationException">The store has no standby or no such server, or another switch is under way.</exception>
