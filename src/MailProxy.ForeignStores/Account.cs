@@ -8,7 +8,6 @@ namespace MailProxy.ForeignStores;
 /// <param name="doveadm">Null if the store has none, or the settings name no password for it.</param>
 internal sealed class Account(StoreLogins logins, StoreNode node, string name, Doveadm? doveadm, CopyRecordLedger records)
 {
-    private HiddenNamespaces? _hidden;
     private KeptSession<ImapClient>? _imap;
     private KeptSession<SieveClient>? _sieve;
 
@@ -17,6 +16,9 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
     public CopyRecordLedger Records => records;
 
     public DovecotFiles? Files { get; } = doveadm is null ? null : new(doveadm, name);
+
+    /// <summary>Null without doveadm.</summary>
+    public HiddenNamespaces? Hidden => Files is null ? null : field ??= new(doveadm!, Files, name);
 
     public StoreKind Kind { get; } = StoreKinds.Of(node);
 
@@ -59,8 +61,7 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
 
     public Task<T> ByImapAsync<T>(Func<ImapSession, Task<T>> work, CancellationToken stop)
     {
-        _hidden ??= Files is null ? null : new(doveadm!, Files, name);
-        Task<T> InSessionAsync(ImapClient imap) => work(new(imap, Kind == StoreKind.Dovecot) { Hidden = _hidden, Skipped = Skipped });
+        Task<T> InSessionAsync(ImapClient imap) => work(new(imap, Kind == StoreKind.Dovecot) { Hidden = Hidden, Skipped = Skipped });
         return NameErrorsAsync("IMAP", () => UseAsync(MailProtocol.Imap, _imap, wire => new ImapClient(wire), InSessionAsync, stop));
     }
 
@@ -90,32 +91,12 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
     public async Task<List<string>> ReadUidlsAsync(CancellationToken stop) => HasPop3 ? await ByPop3Async(pop3 => pop3.UidlsAsync(stop), stop) : [];
 
     /// <summary>Gives each of these messages its digest, unless it is gone or cannot be read.</summary>
-    public async Task DigestAsync(IEnumerable<Mail> mail, CancellationToken stop)
-    {
-        var folders = mail.Where(one => one.Digest == 0).GroupBy(one => one.Folder.Name).Select(group => group.ToList()).ToList();
-        if (folders.Count == 0)
-        {
-            return;
-        }
+    public Task DigestAsync(IEnumerable<Mail> mail, CancellationToken stop) =>
+        ReadEachFolderAsync([.. mail], (session, messages) => Contents.DigestAsync(session, messages, stop), stop);
 
-        await ByImapAsync(
-            async session =>
-            {
-                foreach (var messages in folders)
-                {
-                    var answer = await session.Imap.RunAsync($"EXAMINE {ImapClient.Quote(messages[0].Folder.Name)}", stop);
-                    if (answer.Status == "OK")
-                    {
-                        await Contents.DigestAsync(session, messages, stop);
-                    }
-                    else
-                    {
-                        messages.ForEach(one => one.IsUnreadable = true);
-                    }
-                }
-            },
-            stop);
-    }
+    /// <summary>The same for messages without a digest, whose contents are passed on in batches of one folder.</summary>
+    public Task FetchAsync(List<Mail> mail, Func<List<FetchedMail>, Task> take, CancellationToken stop) =>
+        ReadEachFolderAsync(mail, (session, messages) => Contents.ReadAsync(session, messages, take, stop), stop);
 
     /// <summary>Courier writes UIDs and UIDVALIDITY down only at a SELECT. Until then it makes them up at each look.</summary>
     /// <exception cref="MoveException">A UIDVALIDITY changes all the same.</exception>
@@ -147,6 +128,39 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
             throw new MoveException(
                 $"the UIDVALIDITY of {PrintableText.Of(changed.Path)} changes from one look to the next, so no copy can keep its UIDs. "
                 + $"See whether {node.Id} can write its indexes, or move the user with --via");
+        }
+    }
+
+    private async Task ReadEachFolderAsync(List<Mail> mail, Func<ImapSession, List<Mail>, Task> read, CancellationToken stop)
+    {
+        while (mail.Exists(one => one.IsUnread))
+        {
+            var hangUps = Contents.HangUps;
+            try
+            {
+                await ByImapAsync(ReadAllAsync, stop);
+                return;
+            }
+            catch (MoveException) when (Contents.HangUps > hangUps)
+            {
+                // A store that has gone fails the next login.
+            }
+        }
+
+        async Task ReadAllAsync(ImapSession session)
+        {
+            foreach (var folder in mail.Where(one => one.IsUnread).GroupBy(one => one.Folder.Name).ToList())
+            {
+                var messages = folder.ToList();
+                if ((await session.Imap.RunAsync($"EXAMINE {ImapClient.Quote(folder.Key)}", stop)).Status == "OK")
+                {
+                    await read(session, messages);
+                }
+                else
+                {
+                    messages.ForEach(one => one.IsUnreadable = true);
+                }
+            }
         }
     }
 

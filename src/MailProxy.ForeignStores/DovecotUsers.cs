@@ -32,7 +32,7 @@ internal static class DovecotUsers
     /// <summary>A user whose mail Dovecot cannot count has the size 0.</summary>
     public static async Task<IReadOnlyList<StoreUser>> WeighAsync(Doveadm doveadm, IReadOnlyList<string> users, CancellationToken stop)
     {
-        var answers = await doveadm.RunAsync([.. users.Select(user => ("mailboxStatus", StatusOf(user)))], isLong: false, stop);
+        var answers = await doveadm.RunAsync([.. users.Select(user => ("mailboxStatus", StatusOf(user)))], stop);
         return [.. users.Zip(answers, (user, answer) => new StoreUser(user, Sum(answer, "messages"), Sum(answer, "vsize")))];
 
         static long Sum(DoveadmAnswer answer, string field) => answer.Rows is JsonArray and [JsonObject row, ..]
@@ -42,10 +42,11 @@ internal static class DovecotUsers
     /// <summary>Counts the messages of each folder that is on the disk. Unlike IMAP, this creates no INBOX. Returns null if it fails.</summary>
     public static async Task<Dictionary<string, long>?> CountAsync(Account account, CancellationToken stop)
     {
-        // Who deletes next must know the ALT storage, and each request costs Dovecot a process.
+        // Who deletes next must know the ALT storage and where the folders lie, and each request costs Dovecot a process.
         JsonObject question = new() { ["user"] = account.Name, ["field"] = new JsonArray("messages"), ["mailboxMask"] = AllFolders() };
         var answers = await account.Doveadm!.RunAsync(
-            [("mailboxStatus", question), DovecotFiles.PathQuestion(account.Name, "alt-dir", "INBOX")], isLong: false, stop);
+            [("mailboxStatus", question), DovecotFiles.PathQuestion(account.Name, "alt-dir", "INBOX"), account.Hidden!.RootQuestion()], stop);
+        account.Hidden.NoteRoot(answers[2]);
         account.Files!.AltAnswer = answers[1].Exit == 0 ? answers[1] : null;
         if (answers[0].Rows is not JsonArray rows)
         {

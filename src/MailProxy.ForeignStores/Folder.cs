@@ -16,6 +16,9 @@ internal sealed record Folder(string Name, string Path, uint UidValidity, uint U
     /// <summary>True if a Dovecot keeps it in a hidden namespace of the user, apart from the other folders.</summary>
     public bool IsApart { get; init; }
 
+    /// <summary>True if LIST does not show it, because the user lacks the right <c>l</c>.</summary>
+    public bool IsUnlisted { get; init; }
+
     /// <summary>The UIDs of damaged messages that <see cref="Messages"/> leaves out. The user has not deleted them.</summary>
     public IReadOnlyList<uint> Skipped { get; init; } = [];
 

@@ -278,7 +278,7 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
     private async Task<LiveMail> ReadSourceAsync(MoveRecord move, CancellationToken stop)
     {
         var (source, _) = await SidesAsync(move, stop);
-        return await ForeignCopies.ReadLiveAsync(source, await source.ReadAsync(stop), stop);
+        return await ForeignCopies.ReadLiveAsync(source, await source.ReadAsync(stop), sizes: null, stop);
     }
 
     private async Task<(string Head, string? Hold)> ReadHeadAsync(MoveRecord move, CancellationToken stop)
@@ -327,8 +327,9 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         }
 
         var doveadm = access.DoveadmOf(context, target.Node);
-        var check = new MirrorCheck(source, target, move, context, stop => _requireLock(stop), output);
-        return new DovecotTarget(source, target, doveadm, check, access.Sieve, isResumed: move.Epoch > 1, output, context.Time);
+        var check = new MirrorCheck(source, target, move, context, stop => _requireLock(stop), output) { SkipsDamaged = settings.SkipDamaged };
+        var backups = new RecordedBackups(new(context, output), move, target.Node);
+        return new DovecotTarget(source, target, doveadm, check, backups, access.Sieve, output, context.Time);
     }
 
     private sealed record Sides(Account Source, ICopyTarget Target);

@@ -72,7 +72,7 @@ internal sealed class ForeignRecordCheck(MoveContext context, MoveRecord move, A
         }
 
         var marks = Watermarks.Parse(await context.Moves.ReadLastPassAsync(move.Id, stop) ?? "");
-        return marks.HasInbox && !marks.IsContinuedBy(mailbox.Inbox) ? $"{move.To} does not have the mailbox that was copied" : null;
+        return !marks.IsContinuedBy(mailbox.Inbox) ? $"{move.To} does not have the mailbox that was copied" : null;
     }
 
     private Task<UserMoveState> SourceStateAsync(CancellationToken stop) =>

@@ -12,6 +12,9 @@ internal sealed record Mailbox(string Prefix, char Separator, IReadOnlyList<Fold
     /// <summary>The parents that the store lists like folders, although they do not exist.</summary>
     public IReadOnlyList<string> FalseParents { get; init; } = [];
 
+    /// <summary>The folders on a Dovecot's disk that IMAP neither lists nor opens, in Unicode.</summary>
+    public IReadOnlyList<string> Closed { get; init; } = [];
+
     public Naming Naming => new(Folder.Decode(Prefix), Separator);
 
     public Folder? Inbox => Folders.FirstOrDefault(folder => folder.Name == "INBOX");
@@ -23,4 +26,20 @@ internal sealed record Mailbox(string Prefix, char Separator, IReadOnlyList<Fold
     public Mailbox WithoutMark() => this with { Folders = [.. Folders.Where(folder => folder.Path != OldCopy.Mark)] };
 
     public List<Mail> AllMail() => [.. Folders.SelectMany(folder => folder.AllMail())];
+
+    /// <param name="mail">Messages of these folders, of which some may have been read.</param>
+    public LiveMail ToLiveMail(string store, IEnumerable<Mail> mail, Scripts scripts)
+    {
+        static UInt128 DigestOf(Mail one) => one.IsUnread ? LiveFolder.Unread : one.Digest;
+        var byFolder = mail.ToLookup(one => one.Folder.Name);
+        List<LiveFolder> folders = [];
+        foreach (var folder in Folders)
+        {
+            var damaged = folder.Skipped.Select(uid => (uid, UInt128.Zero));
+            var messages = byFolder[folder.Name].Select(one => (one.Uid, DigestOf(one))).Concat(damaged);
+            folders.Add(new(folder.Path, folder.UidValidity, folder.UidNext, messages.ToDictionary()));
+        }
+
+        return new(store, folders, [.. scripts.All.Select(script => script.Digest)]) { IsOldCopy = Mark is not null };
+    }
 }

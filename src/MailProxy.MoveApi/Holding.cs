@@ -40,7 +40,11 @@ public sealed record MailSize(long Messages, long Octets, DateTimeOffset? Newest
 }
 
 /// <summary>By these a mailbox is known again at another store.</summary>
-public sealed record InboxCounters(uint UidValidity, uint UidNext);
+public sealed record InboxCounters(uint UidValidity, uint UidNext)
+{
+    /// <summary>Returns an INBOX with these counters, whose messages are not listed.</summary>
+    public LiveFolder ToFolder() => new(MailboxName.Inbox, UidValidity, UidNext, new Dictionary<uint, UInt128>());
+}
 
 /// <summary>No message has one of these UIDs. The store skipped them when it may have gone back in time, or their mail was deleted.</summary>
 /// <param name="End">The first UID above them.</param>

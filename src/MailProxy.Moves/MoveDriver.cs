@@ -22,6 +22,9 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     /// <summary>Deletes the old copy. A move with <see cref="MoveRecord.Purge"/> needs it.</summary>
     public Func<MoveRecord, CancellationToken, Task<PurgeResult>>? Purge { get; init; }
 
+    /// <summary>Verifies and releases what the move has saved. Returns a sentence if a file has stayed unverified, or null.</summary>
+    public Func<MoveRecord, CancellationToken, Task<string?>>? ReleaseSaved { get; init; }
+
     /// <exception cref="OperationCanceledException">The command was stopped. The move can be resumed.</exception>
     /// <exception cref="MoveException">At the moment, the move can neither continue nor be undone. The exception's message tells the operator what to
     /// do.</exception>
@@ -128,6 +131,10 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
             {
                 await DoAsync(actions[next], cancellationToken);
             }
+            catch (MoveException e) when (actions[next] == MoveAction.Purge && e.Cause == MoveCauses.SameFiles)
+            {
+                progress(new(handle.Move.Step, Elapsed, $"the purge at {handle.Move.From} has stopped: {e.Message}") { IsRemark = true });
+            }
             catch (MoveException e) when (actions[next] == MoveAction.Purge)
             {
                 var again = $"To try again: mailproxy user purge {ShellWord.Of(handle.Move.User)} --from {handle.Move.From}";
@@ -214,6 +221,9 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
                 break;
             case MoveAction.TakeLateMail when await stores.TakeLateMailAsync(move, cancellationToken) is { } said:
                 progress(new(move.Step, Elapsed, said) { IsRemark = true });
+                break;
+            case MoveAction.ReleaseSaved when ReleaseSaved is not null && await ReleaseSaved(move, cancellationToken) is { } problem:
+                progress(new(move.Step, Elapsed, problem) { IsRemark = true });
                 break;
             case MoveAction.Purge when move is { Purge: true, Via: not null }:
                 Report($"the old copy stays at {move.From}: with --via, --purge deletes nothing");

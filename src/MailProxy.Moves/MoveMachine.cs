@@ -15,7 +15,7 @@ internal static class MoveMachine
         MoveStep.Freezing => [MoveAction.HoldSource, MoveAction.CopyRest],
         MoveStep.Fencing => [MoveAction.FenceSource],
         MoveStep.Activating => [MoveAction.Activate],
-        MoveStep.Finishing => [MoveAction.TakeLateMail, MoveAction.Purge, MoveAction.Forget],
+        MoveStep.Finishing => [MoveAction.TakeLateMail, MoveAction.ReleaseSaved, MoveAction.Purge, MoveAction.Forget],
         _ => throw new ArgumentOutOfRangeException(nameof(step)),
     };
 
@@ -105,6 +105,7 @@ internal enum MoveAction
     FenceSource, // The old store refuses the user for good and names the new store.
     Activate, // The copy becomes the user's mail at the new store.
     TakeLateMail, // Mail that reached an old store without a fence after the last copy is appended at the new store.
+    ReleaseSaved, // What the passes saved before they deleted is read at the new store, and leaves its set-aside file.
     Purge, // The old store deletes its copy of the mail, if --purge was given.
     Forget, // Delete the move's record and the proxies' confirmations.
     DropCopy, // The new store deletes its copy, which it has not used yet.

@@ -12,6 +12,8 @@ namespace MailProxy.Moves;
 /// <param name="copierOutput">Receives the output of the operator's <c>--via</c> command, and the names of damaged messages.</param>
 internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
 {
+    private readonly MirrorAftermath _aftermath = new(context, copierOutput);
+
     /// <returns>The exit code.</returns>
     /// <exception cref="MoveException">The request cannot be carried out, and the message tells the operator what to do.</exception>
     /// <exception cref="OperationCanceledException">The operator interrupted the command.</exception>
@@ -45,6 +47,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         var stores = MoverFor(move, settings.Via, settings);
         await using var connections = stores as IAsyncDisposable;
         await RequirePasswordAtTargetAsync(move, stop);
+        await _aftermath.BeforeBeginningAsync(move, settings.Hold, stop);
         await stores.CheckAsync(move, stop);
         await using var handle = await context.Moves.BeginAsync(move, stop);
         return await DriveAsync(handle, stores, settings, progress, stop);
@@ -91,7 +94,9 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         await using var handle = await context.Moves.TakeOverAsync(unfinished.Id, context.Operator, stop);
         var wanted = handle.Move with { Undo = handle.Move.Undo || (isAbort && MoveMachine.MayUndo(handle.Move.Step)) };
         void Say(string text) => progress(new(wanted.Step, TimeSpan.Zero, text));
-        string? failure = null;
+
+        // This comes first, because a backup that still runs changes the mail that the next checks compare.
+        var failure = await _aftermath.BeforeResumingAsync(wanted, settings.Hold, stop);
         if (context.Unattended is { } rights)
         {
             var fault = (handle.Move.Via, handle.Move.Server, handle.Move.IsForeign) != (unfinished.Via, unfinished.Server, unfinished.IsForeign)
@@ -109,7 +114,8 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         }
         else
         {
-            failure = await new StaleRecord(context).RefuseAsync(wanted, settings.Hold, Say, stop);
+            var silence = await new StaleRecord(context).RefuseAsync(wanted with { Undo = wanted.Undo || failure is not null }, settings.Hold, Say, stop);
+            failure ??= silence;
         }
 
         if (unfinished.Via is not null)
@@ -267,7 +273,8 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         }
     }
 
-    private Task<MoveResult> DriveAsync(IMoveHandle handle, IStoreMover stores, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop)
+    private async Task<MoveResult> DriveAsync(
+        IMoveHandle handle, IStoreMover stores, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop)
     {
         stores.UseLock(cancel => RequireLockAsync(handle, cancel));
         var driver = new MoveDriver(handle, stores, new MoveTimes { Hold = settings.Hold }, context.Time, progress)
@@ -277,8 +284,15 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
             // Between reference stores, the new store's turns limit the work.
             LendTurn = handle.Move.IsForeign && settings.Work is { } work ? work.LendAsync : null,
             Purge = new UserPurge(context, copierOutput).RunAsync,
+            ReleaseSaved = _aftermath.AfterSwitchingAsync,
         };
-        return driver.RunAsync(stop);
+        var result = await driver.RunAsync(stop);
+        if (result.Outcome == MoveOutcome.Undone)
+        {
+            await _aftermath.AfterUndoingAsync(handle.Move, stop);
+        }
+
+        return result;
     }
 
     private async Task RequireLockAsync(IMoveHandle handle, CancellationToken stop)

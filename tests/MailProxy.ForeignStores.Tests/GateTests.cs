@@ -3,7 +3,7 @@ using static MailProxy.ForeignStores.Tests.MoveRig;
 
 namespace MailProxy.ForeignStores.Tests;
 
-/// <summary>A message at a foreign store goes only if the live store has it, or if it is set aside.</summary>
+/// <summary>A message at a foreign store goes only if it is set aside, and leaves that file only if the live store has it.</summary>
 public sealed class GateTests
 {
     private static readonly PurgeUserRequest Purge = new() { User = Alice };
@@ -32,7 +32,7 @@ public sealed class GateTests
     }
 
     [Theory, MemberData(nameof(Sources))]
-    public async Task What_the_user_deletes_during_a_move_is_set_aside_for_30_days(Kind from)
+    public async Task What_the_user_deletes_during_a_move_is_set_aside_as_deleted(Kind from)
     {
         await using var rig = await StartAsync(from, Kind.Mdbox);
         rig.AtStep("confirming", () => rig.Old.Expunge(Alice, 1));
@@ -106,20 +106,7 @@ public sealed class GateTests
         await rig.DoAsync(Move with { Store = "old" });
 
         Assert.Equal("b", rig.Old.Bodies(Alice));
-        Assert.Equal([(2L, true)], Files(rig).Select(file => (file.Messages, file.IsDoubtful)));
-    }
-
-    [Fact]
-    public async Task A_copy_that_an_earlier_backup_expunges_during_the_look_is_no_damage()
-    {
-        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
-        rig.AtStep("confirming", () => rig.Old.Expunge(Alice, 1));
-        rig.Network.Before("new UID FETCH 1 ", () => rig.New.Expunge(Alice, 1));
-
-        await rig.DoAsync(Move);
-
-        Assert.Equal("b", rig.New.Bodies(Alice));
-        Assert.Empty(Files(rig));
+        Assert.Equal([(2L, SetAsideCauses.Deleted)], Files(rig).Select(file => (file.Messages, file.Cause)));
     }
 
     [Fact]

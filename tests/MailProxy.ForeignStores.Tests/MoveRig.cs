@@ -127,12 +127,8 @@ internal sealed class MoveRig : IAsyncDisposable
         return output;
     }
 
-    /// <summary>Continues or undoes Alice's move. A resumed copy to a Dovecot first waits for stray backups.</summary>
-    public Task<string> ResumeAsync(bool abort = false)
-    {
-        Clock.Skips = TimeSpan.FromSeconds(3);
-        return DoAsync(new MoveUserRequest { User = Alice, Resume = !abort, Abort = abort });
-    }
+    /// <summary>Continues or undoes Alice's move.</summary>
+    public Task<string> ResumeAsync(bool abort = false) => DoAsync(new MoveUserRequest { User = Alice, Resume = !abort, Abort = abort });
 
     /// <summary>Stops a command before a store gets the last of these requests.</summary>
     public async Task InterruptAsync(Request request, params string[] before)

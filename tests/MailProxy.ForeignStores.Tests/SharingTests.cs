@@ -43,7 +43,7 @@ public sealed class SharingTests
         await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
         await rig.DoAsync(Move);
 
-        rig.Old.IsOverQuota = true;
+        rig.Old.RefusesNewFolders = true;
         Assert.Contains("no probe could show", await rig.FailAsync(Purge));
         rig.New.Disk = rig.Old.Disk;
         Assert.Contains("marked as an old copy", await rig.FailAsync(Purge));

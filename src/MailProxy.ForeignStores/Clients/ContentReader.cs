@@ -11,17 +11,35 @@ internal sealed class ContentReader
 {
     private const int BatchMessages = 256;
 
+    // A batch whose contents are wanted is in memory as a whole.
+    private const long BatchBytes = 4 * 1024 * 1024;
+
     // Of each folder. This much is read again while the user is on hold, but at least one message.
     private const long SampleOctets = 128 * 1024;
 
+    // Dovecot corrects a wrong size in a file's name when it first fails at it.
+    private const int MostHangUps = 2;
+
     private readonly Dictionary<(string Folder, uint Validity), Dictionary<Message, UInt128>> _folders = [];
+
+    // Dovecot closes the connection at a message that it cannot read. Each message of such a request is then read alone.
+    private readonly Dictionary<(string Folder, Message Message), int> _hangUps = [];
+    private readonly HashSet<UInt128> _own = [Probes.MessageDigest];
 
     /// <summary>Gets the number of messages that have been read so far.</summary>
     public Action<long>? Progress { get; set; }
 
     public long Count { get; private set; }
 
+    /// <summary>How often the store has closed the connection at a message. After each time, a new session gets further.</summary>
+    public int HangUps { get; private set; }
+
     public void Remember(Mail mail) => KnownOf(mail.Folder)[IdentityOf(mail)] = mail.Digest;
+
+    /// <summary>True for the digest of a probe or of an old copy's record. With lazy_expunge, these turn up in another folder.</summary>
+    public bool IsOwn(UInt128 digest) => _own.Contains(digest);
+
+    public void NoteOwn(UInt128 digest) => _own.Add(digest);
 
     /// <param name="messages">Of the open folder, sorted by UID.</param>
     public async Task DigestAsync(ImapSession session, IReadOnlyList<Mail> messages, CancellationToken stop)
@@ -33,10 +51,12 @@ internal sealed class ContentReader
 
         var known = KnownOf(messages[0].Folder);
         var sample = NewestOf(messages.Where(mail => mail.Message.Guid == 0 && known.ContainsKey(IdentityOf(mail))));
-        await ReadAsync(session, sample, stop);
-        if (sample.Exists(mail => mail.Digest != known[IdentityOf(mail)]))
+        var expected = sample.ConvertAll(mail => known[IdentityOf(mail)]);
+        await ReadAsync(session, sample, take: null, stop);
+        if (!sample.Select(mail => mail.Digest).SequenceEqual(expected))
         {
             known.Clear();
+            sample.FindAll(mail => mail.Digest != 0).ForEach(Remember);
         }
 
         foreach (var mail in messages.Where(mail => mail.Digest == 0))
@@ -44,14 +64,33 @@ internal sealed class ContentReader
             mail.Digest = known.GetValueOrDefault(IdentityOf(mail));
         }
 
-        await ReadAsync(session, [.. messages.Where(mail => mail.Digest == 0)], stop);
-        foreach (var mail in messages.Where(mail => mail.Digest != 0))
+        await ReadAsync(session, [.. messages.Where(mail => mail.IsUnread)], take: null, stop);
+    }
+
+    /// <summary>Reads messages of the open folder, whatever is known of them.</summary>
+    /// <param name="take">Gets the contents of each batch. Null if only the digests are wanted.</param>
+    public async Task ReadAsync(ImapSession session, List<Mail> messages, Func<List<FetchedMail>, Task>? take, CancellationToken stop)
+    {
+        foreach (var batch in Batches(messages, take is null ? long.MaxValue : BatchBytes))
         {
-            known[IdentityOf(mail)] = mail.Digest;
+            var isSuspect = _hangUps.Count > 0 && batch.Exists(mail => _hangUps.ContainsKey(KeyOf(mail)));
+            if (isSuspect || !await TryReadAsync(session, batch, take, stop))
+            {
+                foreach (var mail in batch)
+                {
+                    var isHopeless = _hangUps.GetValueOrDefault(KeyOf(mail)) >= MostHangUps;
+                    mail.IsUnreadable = isHopeless || !await TryReadAsync(session, [mail], take, stop) || mail.Digest == 0;
+                }
+            }
+
+            Count += batch.Count;
+            Progress?.Invoke(Count);
         }
     }
 
     private static Message IdentityOf(Mail mail) => mail.Message with { Flags = "", ModSeq = 0 };
+
+    private static (string, Message) KeyOf(Mail mail) => (mail.Folder.Name, IdentityOf(mail));
 
     private static List<Mail> NewestOf(IEnumerable<Mail> messages)
     {
@@ -72,39 +111,43 @@ internal sealed class ContentReader
         return newest;
     }
 
+    private static IEnumerable<List<Mail>> Batches(List<Mail> messages, long mostBytes)
+    {
+        List<Mail> batch = [];
+        var bytes = 0L;
+        foreach (var mail in messages)
+        {
+            batch.Add(mail);
+            bytes += mail.Message.Size;
+            if (batch.Count == BatchMessages || bytes >= mostBytes)
+            {
+                yield return batch;
+                (batch, bytes) = ([], 0);
+            }
+        }
+
+        if (batch.Count > 0)
+        {
+            yield return batch;
+        }
+    }
+
     // Returns false if the store reports an error. It may have sent a part of a message then, so nothing of that answer counts.
-    private static async Task<bool> TryReadAsync(ImapSession session, Mail[] batch, CancellationToken stop)
+    private async Task<bool> TryReadAsync(ImapSession session, List<Mail> batch, Func<List<FetchedMail>, Task>? take, CancellationToken stop)
     {
         using var digest = new MailDigest();
         await using var sink = new DigestStream(digest, Stream.Null);
-        var read = new Dictionary<uint, (UInt128 Digest, int Length)>();
+        var read = new Dictionary<uint, (UInt128 Digest, int Length, byte[] Content, ImapData Items)>();
         var length = 0;
-        var fetching = session.Imap.FetchAsync(
-            string.Join(',', batch.Select(mail => mail.Uid)),
-            next =>
-            {
-                length = next;
-                return Task.FromResult<Stream>(sink);
-            },
-            items =>
-            {
-                read[items.NumberOf("UID")] = (digest.End(), length);
-                return Task.CompletedTask;
-            },
-            stop);
+        byte[] content = [];
         ImapResponse answer;
         try
         {
-            answer = await fetching;
+            answer = await session.Imap.FetchAsync(string.Join(',', batch.Select(mail => mail.Uid)), Open, Take, stop);
         }
         catch (MoveException exception)
         {
-            // Dovecot closes the connection at a message that it cannot read.
-            var next = Array.Find(batch, mail => !read.ContainsKey(mail.Uid)) ?? batch[^1];
-            throw new MoveException(
-                $"at UID {next.Uid} of {PrintableText.Of(next.Folder.Path)}, {exception.Message}. "
-                + "If that message is damaged, repair or expunge it there",
-                exception);
+            throw NoteFailure(batch, batch.Find(mail => !read.ContainsKey(mail.Uid)) ?? batch[^1], exception);
         }
 
         if (answer.Status != "OK" && !ImapClient.TellsOfExpunge(answer))
@@ -112,33 +155,65 @@ internal sealed class ContentReader
             return false;
         }
 
+        List<FetchedMail> fetched = [];
         foreach (var mail in batch)
         {
             // Some servers hand out an empty message for one whose file is gone.
-            if (read.TryGetValue(mail.Uid, out var content) && (content.Length > 0 || mail.Message.Size == 0))
+            mail.IsUnreadable = !read.TryGetValue(mail.Uid, out var one) || (one.Length == 0 && mail.Message.Size > 0);
+            if (!mail.IsUnreadable)
             {
-                mail.Digest = content.Digest;
+                mail.Digest = one.Digest;
+                Remember(mail);
+                fetched.Add(new(mail, one.Content, ImapSession.TryDateOf(one.Items) ?? DateTimeOffset.UnixEpoch));
             }
+        }
+
+        if (take is not null)
+        {
+            await take(fetched);
         }
 
         return true;
-    }
 
-    private async Task ReadAsync(ImapSession session, List<Mail> messages, CancellationToken stop)
-    {
-        foreach (var batch in messages.Chunk(BatchMessages))
+        Task<Stream> Open(int next)
         {
-            if (!await TryReadAsync(session, batch, stop))
+            length = next;
+            if (take is null)
             {
-                foreach (var mail in batch)
-                {
-                    mail.IsUnreadable = !await TryReadAsync(session, [mail], stop);
-                }
+                return Task.FromResult(sink.Begin(Stream.Null));
             }
 
-            Count += batch.Length;
-            Progress?.Invoke(Count);
+            content = new byte[next];
+            return Task.FromResult(sink.Begin(new MemoryStream(content)));
         }
+
+        Task Take(ImapData items)
+        {
+            var sum = digest.End();
+            read[items.NumberOf("UID")] = (sum, length, content, items);
+            if (OldCopy.IsRecord(sink.Head))
+            {
+                NoteOwn(sum);
+            }
+
+            return Task.CompletedTask;
+        }
+    }
+
+    private MoveException NoteFailure(List<Mail> batch, Mail next, MoveException exception)
+    {
+        // A store that is silent has no damaged message.
+        if (exception.InnerException is not OperationCanceledException)
+        {
+            HangUps++;
+            batch.ForEach(mail => _hangUps.TryAdd(KeyOf(mail), 0));
+            if (batch.Count == 1)
+            {
+                _hangUps[KeyOf(next)]++;
+            }
+        }
+
+        return new($"at UID {next.Uid} of {PrintableText.Of(next.Folder.Path)}, {exception.Message}", exception);
     }
 
     private Dictionary<Message, UInt128> KnownOf(Folder folder)

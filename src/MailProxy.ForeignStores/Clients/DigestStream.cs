@@ -3,6 +3,12 @@ namespace MailProxy.ForeignStores.Clients;
 /// <summary>Computes the digest of each message that is written to it, and passes the message on.</summary>
 internal sealed class DigestStream(MailDigest digest, Stream next) : Stream
 {
+    private readonly byte[] _head = new byte[128];
+    private int _headLength;
+
+    /// <summary>The first bytes of the present message.</summary>
+    public ReadOnlySpan<byte> Head => _head.AsSpan(0, _headLength);
+
     public override bool CanRead => false;
 
     public override bool CanSeek => false;
@@ -17,8 +23,18 @@ internal sealed class DigestStream(MailDigest digest, Stream next) : Stream
         set => throw new NotSupportedException();
     }
 
+    /// <summary>Begins a message, which goes to another stream.</summary>
+    public Stream Begin(Stream target)
+    {
+        (next, _headLength) = (target, 0);
+        return this;
+    }
+
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
+        var part = buffer.Span[..Math.Min(buffer.Length, _head.Length - _headLength)];
+        part.CopyTo(_head.AsSpan(_headLength));
+        _headLength += part.Length;
         digest.Add(buffer.Span);
         return next.WriteAsync(buffer, cancellationToken);
     }

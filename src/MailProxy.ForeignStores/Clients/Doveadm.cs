@@ -32,7 +32,7 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
         if (!facts.Versions.TryGetValue(http.BaseAddress!, out var version))
         {
             var question = DovecotFiles.InFileSystem(new() { ["path"] = "/dev/null" }, DovecotVersion.V23);
-            var answers = await SendAsync([("fsStat", question)], isLong: false, stop);
+            var answers = await SendAsync([("fsStat", question)], requireRight: null, stop);
             version = answers[0].Exit switch
             {
                 UnknownParameter => DovecotVersion.V24,
@@ -54,31 +54,21 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
         return answer.Rows ?? throw new MoveException($"{store}: doveadm {command} ended with {answer.Exit}{(await ErrorAsync(user, stop)).Text}");
     }
 
-    public async Task<DoveadmAnswer> RunAsync(string command, JsonObject parameters, CancellationToken stop, bool isLong = false) =>
-        (await RunAsync([(command, parameters)], isLong, stop))[0];
+    public async Task<DoveadmAnswer> RunAsync(string command, JsonObject parameters, CancellationToken stop) =>
+        (await RunAsync([(command, parameters)], stop))[0];
+
+    /// <summary>Runs a command that deletes, and waits without a limit.</summary>
+    /// <param name="requireRight">
+    /// Is asked when a process of doveadm has taken the connection, just before the command is sent. So whoever takes the
+    /// right away afterwards finds that process, however long this one stalls.
+    /// </param>
+    public async Task<DoveadmAnswer> RunLongAsync(string command, JsonObject parameters, LockCheck requireRight, CancellationToken stop) =>
+        (await RunAsync([(command, parameters)], requireRight, stop))[0];
 
     /// <summary>Runs commands in one process. After a command for a user, that process has no rights of root any more.</summary>
-    /// <param name="isLong">True to wait without a limit.</param>
     /// <exception cref="MoveException">No answer came, and the commands may still be running. Or one was not understood.</exception>
-    public async Task<IReadOnlyList<DoveadmAnswer>> RunAsync(
-        IReadOnlyList<(string Command, JsonObject Parameters)> commands, bool isLong, CancellationToken stop)
-    {
-        var since = time.GetUtcNow();
-        IReadOnlyList<DoveadmAnswer> answers;
-        try
-        {
-            answers = await SendAsync(commands, isLong, stop);
-        }
-        catch (MoveException exception) when (exception.GetBaseException() is HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded })
-        {
-            // At a fatal error, doveadm ends without an answer.
-            var logged = await ErrorAsync((string?)commands[0].Parameters["user"], stop, since);
-            throw new MoveException(exception.Message + logged.Text, exception) { Cause = MoveCauses.Copy };
-        }
-
-        var refused = commands.Zip(answers).FirstOrDefault(pair => pair.Second.Exit < 0).First.Command;
-        return refused is null ? answers : throw NotTaken(refused);
-    }
+    public Task<IReadOnlyList<DoveadmAnswer>> RunAsync(IReadOnlyList<(string Command, JsonObject Parameters)> commands, CancellationToken stop) =>
+        RunAsync(commands, requireRight: null, stop);
 
     /// <summary>Returns the pids of doveadm's processes that hold a connection. The one that answers is among them.</summary>
     public async Task<IReadOnlyList<int>> ListBusyProcessesAsync(CancellationToken stop)
@@ -103,7 +93,7 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
     public async Task<LoggedError> ErrorAsync(string? user, CancellationToken stop, DateTimeOffset? since = null, bool onlyLast = false)
     {
         var from = ((since ?? time.GetUtcNow().AddSeconds(-2)).ToUnixTimeSeconds() - 1).ToString(CultureInfo.InvariantCulture);
-        var errors = (await SendAsync([("logErrors", new() { ["since"] = from })], isLong: false, stop))[0].Rows as JsonArray ?? [];
+        var errors = (await SendAsync([("logErrors", new() { ["since"] = from })], requireRight: null, stop))[0].Rows as JsonArray ?? [];
 
         // The prefix has "(user)" or "(address,user)". Before doveadm has opened the user's mail, it has only the number of the process.
         var byName = errors.ToLookup(error => $"{error?["prefix"]}".Split('(', ')') is [_, var inner, ..] ? inner.Split(',', 2)[^1] : "");
@@ -139,15 +129,35 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
     private MoveException NotTaken(string command) =>
         new($"{store}: doveadm does not take the command {command}. MailProxy knows Dovecot 2.3 and 2.4, with doveadm_allowed_commands = ALL");
 
-    private async Task<IReadOnlyList<DoveadmAnswer>> SendAsync(
-        IReadOnlyList<(string Command, JsonObject Parameters)> commands, bool isLong, CancellationToken stop)
+    private async Task<IReadOnlyList<DoveadmAnswer>> RunAsync(
+        IReadOnlyList<(string Command, JsonObject Parameters)> commands, LockCheck? requireRight, CancellationToken stop)
     {
-        using var limit = new CancellationTokenSource(isLong ? Timeout.InfiniteTimeSpan : Patience, time);
+        var since = time.GetUtcNow();
+        IReadOnlyList<DoveadmAnswer> answers;
+        try
+        {
+            answers = await SendAsync(commands, requireRight, stop);
+        }
+        catch (MoveException exception) when (exception.GetBaseException() is HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded })
+        {
+            // At a fatal error, doveadm ends without an answer.
+            var logged = await ErrorAsync((string?)commands[0].Parameters["user"], stop, since);
+            throw new MoveException(exception.Message + logged.Text, exception) { Cause = MoveCauses.Copy };
+        }
+
+        var refused = commands.Zip(answers).FirstOrDefault(pair => pair.Second.Exit < 0).First.Command;
+        return refused is null ? answers : throw NotTaken(refused);
+    }
+
+    private async Task<IReadOnlyList<DoveadmAnswer>> SendAsync(
+        IReadOnlyList<(string Command, JsonObject Parameters)> commands, LockCheck? requireRight, CancellationToken stop)
+    {
+        using var limit = new CancellationTokenSource(requireRight is null ? Patience : Timeout.InfiniteTimeSpan, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
         var body = new JsonArray([.. commands.Select(one => new JsonArray(one.Command, one.Parameters.DeepClone(), "t"))]);
         using var request = new HttpRequestMessage(HttpMethod.Post, "/doveadm/v1")
         {
-            Content = new ByteArrayContent(Encoding.UTF8.GetBytes(body.ToJsonString())) { Headers = { ContentType = new("application/json") } },
+            Content = new CheckedContent(Encoding.UTF8.GetBytes(body.ToJsonString()), requireRight) { Headers = { ContentType = new("application/json") } },
             Headers = { Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"doveadm:{password}"))) },
         };
         try

@@ -35,7 +35,7 @@ internal sealed class DovecotFiles(Doveadm doveadm, string user)
     public async Task<List<string>> PathsAsync(string type, IReadOnlyList<string> folders, CancellationToken stop)
     {
         var answers = type == "alt-dir" && AltAnswer is not null && folders.SequenceEqual(["INBOX"]) ? [AltAnswer]
-            : await doveadm.RunAsync([.. folders.Select(folder => PathQuestion(user, type, folder))], isLong: false, stop);
+            : await doveadm.RunAsync([.. folders.Select(folder => PathQuestion(user, type, folder))], stop);
         var paths = new List<string>();
         foreach (var answer in answers)
         {
@@ -81,7 +81,7 @@ internal sealed class DovecotFiles(Doveadm doveadm, string user)
     private async Task<List<DoveadmAnswer>> RunAsUserAsync(string command, List<JsonObject> runs, CancellationToken stop)
     {
         var answers = await doveadm.RunAsync(
-            [PathQuestion(user, "dir", "INBOX"), .. runs.Select(parameters => (command, parameters))], isLong: false, stop);
+            [PathQuestion(user, "dir", "INBOX"), .. runs.Select(parameters => (command, parameters))], stop);
         return [.. answers.Skip(1)];
     }
 }

@@ -14,6 +14,9 @@ internal sealed class HiddenNamespaces(Doveadm doveadm, DovecotFiles files, stri
 
     private readonly Dictionary<string, bool> _isOutside = new() { ["INBOX"] = false };
     private readonly HashSet<string> _apart = [];
+    private readonly HashSet<string> _paths = [];
+    private string? _root;
+    private List<string[]>? _unlisted;
 
     /// <summary>True for a folder of the user's own that <see cref="FindAsync"/> has seen outside the mail directory.</summary>
     public bool IsApart(string name) => _apart.Contains(name);
@@ -24,11 +27,12 @@ internal sealed class HiddenNamespaces(Doveadm doveadm, DovecotFiles files, stri
     {
         foreach (var names in folders.Where(name => !_isOutside.ContainsKey(name)).Chunk(FoldersAtOnce).ToList())
         {
-            var answers = await doveadm.RunAsync([.. names.Prepend(prefix + Unused).Select(Question)], isLong: false, stop);
-            var root = PathOf(answers[0])?.Split(Unused)[0];
+            var answers = await doveadm.RunAsync([.. names.Prepend(prefix + Unused).Select(Question)], stop);
+            var root = RootOf(answers[0]);
             foreach (var (name, answer) in names.Zip(answers.Skip(1)))
             {
                 var path = PathOf(answer);
+                _paths.Add(path ?? "");
                 var isElsewhere = root is not null && path is not null && !path.StartsWith(root, StringComparison.Ordinal);
                 _isOutside[name] = isElsewhere && (await IsPublicAsync(path!, stop) || await IsVirtualAsync(path!, stop));
 
@@ -43,8 +47,48 @@ internal sealed class HiddenNamespaces(Doveadm doveadm, DovecotFiles files, stri
         return [.. folders.Where(name => _isOutside[name])];
     }
 
-    private static string? PathOf(DoveadmAnswer answer) =>
-        answer.Rows is JsonArray and [{ } row] && $"{row["path"]}" is ['/', ..] path ? path : null;
+    /// <summary>Returns the user's folders that are on the disk, and that <see cref="FindAsync"/> had not got by then.</summary>
+    public async Task<List<string>> FindUnlistedAsync(string prefix, char separator, CancellationToken stop)
+    {
+        _unlisted ??= await FindOnDiskAsync(prefix, withInbox: true, stop);
+        return _unlisted.ConvertAll(levels => prefix + string.Join(separator, levels));
+    }
+
+    /// <summary>True if the disk has no more folders than doveadm lists. Needs no login, which would create an INBOX.</summary>
+    public async Task<bool> HasOnlyAsync(int listed, CancellationToken stop)
+    {
+        var hasOnlyListed = (await FindOnDiskAsync("", withInbox: false, stop)).Count <= listed;
+        _unlisted = hasOnlyListed ? [] : null;
+        return hasOnlyListed;
+    }
+
+    /// <summary>The question whose answer <see cref="NoteRoot"/> takes. It can go with another request.</summary>
+    public (string, JsonObject) RootQuestion() => Question(Unused);
+
+    public void NoteRoot(DoveadmAnswer answer) => RootOf(answer);
+
+    /// <summary>Makes the next listing look at the disk again.</summary>
+    public void ForgetUnlisted() => _unlisted = null;
+
+    // For mbox, doveadm tells the path of the index, which lies in a folder .imap beside the file.
+    private static string? PathOf(DoveadmAnswer answer) => answer.Rows is JsonArray and [{ } row] && $"{row["path"]}" is ['/', ..] path
+        ? path.Replace("/.imap/", "/", StringComparison.Ordinal)
+        : null;
+
+    private string? RootOf(DoveadmAnswer answer) => _root = PathOf(answer)?.Split(Unused)[0];
+
+    private async Task<List<string[]>> FindOnDiskAsync(string prefix, bool withInbox, CancellationToken stop)
+    {
+        var root = _root ?? RootOf((await doveadm.RunAsync([Question(prefix + Unused)], stop))[0]);
+        if (root is null)
+        {
+            return [];
+        }
+
+        // Nobody has asked for the path of the INBOX, which IMAP always lists.
+        IEnumerable<string> listed = withInbox ? [.. _paths, $"{root}INBOX"] : [];
+        return await new UnlistedFolders(files, root, listed).FindAsync(stop);
+    }
 
     private (string, JsonObject) Question(string name) =>
         ("mailboxPath", new() { ["user"] = user, ["mailbox"] = new JsonArray(Folder.Decode(name)) });

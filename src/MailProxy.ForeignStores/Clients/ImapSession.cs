@@ -37,10 +37,13 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
 
     public static bool IsSelectable(ImapData flags) => !flags.Has(@"\Noselect") && !flags.Has(@"\NonExistent");
 
-    public static DateTimeOffset DateOf(ImapData items)
+    public static DateTimeOffset DateOf(ImapData items) =>
+        TryDateOf(items) ?? throw new MoveException($"UID {items.ValueOf("UID")} has no valid date");
+
+    public static DateTimeOffset? TryDateOf(ImapData items)
     {
         var reader = new ImapArgumentReader(Encoding.Latin1.GetBytes($"\"{items.ValueOf("INTERNALDATE")}\""));
-        return ImapDate.TryReadDateTime(ref reader, out var date) ? date : throw new MoveException($"UID {items.ValueOf("UID")} has no valid date");
+        return ImapDate.TryReadDateTime(ref reader, out var date) ? date : null;
     }
 
     /// <summary>Lists the user's own folders and their messages.</summary>
@@ -73,6 +76,21 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
             }
         }
 
+        List<string> closed = [];
+        var unlisted = Hidden is null ? [] : await Hidden.FindUnlistedAsync(own, separator, stop);
+        foreach (var name in unlisted.Except(listed.Select(line => line.Name)))
+        {
+            var unicode = Folder.Decode(name);
+            if (await ReadAsync(name, naming.PathOf(unicode), hasModSeqs, withMessages, stop) is { } folder)
+            {
+                folders.Add(folder with { FullPath = naming.FullPathOf(unicode), IsUnlisted = true });
+            }
+            else
+            {
+                closed.Add(unicode);
+            }
+        }
+
         var subscribed = (await ListAsync("LSUB", stop)).Where(line => !line.Flags.Has(@"\Noselect") && spaces.ForeignPrefixOf(line.Name) is null);
         var foreign = selectable.Select(line => spaces.ForeignPrefixOf(line.Name)).OfType<string>().Distinct().ToList();
         spaces.RequireNoSecondPersonal(foreign);
@@ -81,6 +99,7 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
         {
             Others = [.. selectable.Select(line => line.Name).Where(name => spaces.ForeignPrefixOf(name) is not null), .. hidden],
             FalseParents = falseParents,
+            Closed = closed,
         };
     }
 
@@ -210,6 +229,16 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
         if (answer.Status == "NO" && IsMissing(name, answer, await ListAsync("LIST", stop)))
         {
             return null;
+        }
+
+        if (hasGuids && answer.Code == "SERVERBUG" && name.StartsWith("dovecot", StringComparison.Ordinal))
+        {
+            throw new MoveException(
+                $"Dovecot lists '{PrintableText.Of(name)}' as a folder, and cannot open it. "
+                + "If that is a file in the Maildir, such as .dovecot.sieve, set maildir_stat_dirs = yes there")
+            {
+                Cause = MoveCauses.Names,
+            };
         }
 
         Require(answer, name);

@@ -6,16 +6,19 @@ namespace MailProxy.ForeignStores.Copies;
 /// <summary>The users' mail at a store that is reached by IMAP, ManageSieve and perhaps doveadm.</summary>
 internal sealed class ForeignCopies(ForeignStoreAccess access, MoveContext context, StoreNode store) : IStoreCopies
 {
-    public static async Task<LiveMail> ReadLiveAsync(Account live, Mailbox mailbox, CancellationToken stop)
+    /// <param name="sizes">If not null, only messages of these sizes are read.</param>
+    public static async Task<LiveMail> ReadLiveAsync(Account live, Mailbox mailbox, IReadOnlySet<long>? sizes, CancellationToken stop)
     {
         var mail = mailbox.AllMail();
-        await live.DigestAsync(mail, stop);
-        var byFolder = mail.ToLookup(one => one.Folder.Name);
-        var folders = mailbox.Folders.Select(folder => new LiveFolder(
-            folder.Path, folder.UidValidity, folder.UidNext,
-            byFolder[folder.Name].Select(one => (one.Uid, one.Digest)).Concat(folder.Skipped.Select(uid => (uid, UInt128.Zero))).ToDictionary()));
-        var scripts = await live.ReadScriptsAsync(stop) ?? Scripts.None;
-        return new(live.Node.Id, [.. folders], [.. scripts.All.Select(script => script.Digest)]) { IsOldCopy = mailbox.Mark is not null };
+        await live.DigestAsync(mail.Where(one => sizes?.Contains(one.Message.Size) != false), stop);
+        if (mail.Exists(one => one.IsUnreadable))
+        {
+            // What the user has expunged since the listing is not damaged.
+            var listed = (await live.ReadAsync(stop)).AllMail().Select(one => (one.Folder.Name, one.Uid)).ToHashSet();
+            mail.RemoveAll(one => one.IsUnreadable && !listed.Contains((one.Folder.Name, one.Uid)));
+        }
+
+        return mailbox.ToLiveMail(live.Node.Id, mail, await live.ReadScriptsAsync(stop) ?? Scripts.None);
     }
 
     public async Task<StoreHolding> DescribeAsync(string user, CancellationToken stop) =>
@@ -28,9 +31,10 @@ internal sealed class ForeignCopies(ForeignStoreAccess access, MoveContext conte
 
     public async Task<OldCopyFacts?> FindAsync(string user, CancellationToken stop)
     {
-        var account = await access.FindAccountAsync(context, store, user, stop);
+        // A closed account is known only by the name that the store lists.
+        var account = access.AccountOf(context, store, (await context.RereadAsync(user, stop))?.Login?.Name ?? user);
         var copy = await OldCopy.ReadIfAnyAsync(account, stop);
-        var hasRecord = copy.Notes.Count > 0;
+        var hasRecord = copy.Since is not null;
         return copy.Mail.Count > 0 || hasRecord ? new(copy.Since, copy.Mail.Count, copy.Mail.Sum(mail => mail.Message.Size)) : null;
     }
 
@@ -39,7 +43,7 @@ internal sealed class ForeignCopies(ForeignStoreAccess access, MoveContext conte
         var account = await access.FindAccountAsync(context, store, user, stop);
         var mailbox = await account.ReadAsync(stop);
         OldCopy.RequireUnmarked(account, mailbox);
-        return await ReadLiveAsync(account, mailbox, stop);
+        return await ReadLiveAsync(account, mailbox, sizes, stop);
     }
 
     public async Task<PurgeResult> PurgeAsync(PurgeOrder order, CancellationToken stop)

@@ -10,7 +10,10 @@ internal static class LateMail
             await old.Account.DigestAsync(old.Mail.Where(mail => mail.Message.Guid == 0), stop);
         }
 
-        return old.Mail.FindAll(record.IsLate);
+        // Only the content tells a probe or a record from mail.
+        var late = old.Mail.FindAll(record.IsLate);
+        await old.Account.DigestAsync(late, stop);
+        return late.FindAll(old.IsUsers);
     }
 
     /// <summary>Appends each late message that the live store lacks, so that a second run appends nothing. Returns their number.</summary>
@@ -24,7 +27,7 @@ internal static class LateMail
 
         var present = (await live.ReadAsync(stop)).AllMail();
         var unpaired = await Matching.FindUnpairedAsync(old.Account, old.Mail, live, present, stop);
-        var count = await BringAsync(old, unpaired.FindAll(record.IsLate), live, stop);
+        var count = await BringAsync(old, [.. unpaired.Intersect(late)], live, stop);
         record.AddSettled(late);
         return count;
     }

@@ -22,6 +22,28 @@ internal static class Matching
     /// <summary>The same for messages whose digests have been read.</summary>
     public static List<Mail> FindUnpaired(List<Mail> mail, List<Mail> others) => Unpaired(mail, others, one => one.Digest).Mail;
 
+    /// <summary>Returns each message with the one that has its folder and its UID at the other store, or null.</summary>
+    /// <param name="others">The messages of <paramref name="mailbox"/>.</param>
+    public static IEnumerable<(Mail Mail, Mail? Other)> InPlace(List<Mail> mail, Mailbox mailbox, List<Mail> others)
+    {
+        var byFolder = others.ToLookup(one => one.Folder.Name);
+        foreach (var folder in mail.GroupBy(one => one.Folder.Name))
+        {
+            var own = folder.First().Folder;
+            var other = FolderPlan.CopyOf(own, mailbox);
+            var waiting = new Queue<Mail>(other?.UidValidity == own.UidValidity ? byFolder[other.Name] : []);
+            foreach (var one in folder)
+            {
+                while (waiting.Count > 0 && waiting.Peek().Uid < one.Uid)
+                {
+                    waiting.Dequeue();
+                }
+
+                yield return (one, waiting.TryPeek(out var next) && next.Uid == one.Uid ? next : null);
+            }
+        }
+    }
+
     // Of several alike, those in the same place are paired first. So what remains is the one that came or went.
     private static (List<Mail> Mail, List<Mail> Others) Unpaired(List<Mail> mail, List<Mail> others, Func<Mail, UInt128> idOf)
     {

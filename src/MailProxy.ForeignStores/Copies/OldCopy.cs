@@ -2,7 +2,8 @@ namespace MailProxy.ForeignStores.Copies;
 
 /// <summary>
 /// The mail at a store which does not serve the user. A folder there marks it, and has the <see cref="CopyRecord"/> as a message.
-/// The record is in the mailbox, so it is never older or newer than the mail.
+/// The record is in the mailbox, so it is never older or newer than the mail. If the mailbox is over quota, a short record
+/// is kept in Consul, and counts only while the folder has the counters that its first line names.
 /// </summary>
 internal sealed class OldCopy
 {
@@ -10,6 +11,8 @@ internal sealed class OldCopy
 
     private const string Head = "Subject: This mailbox is an old copy\r\n\r\n"
         + "The user lives at another store. A move to this store replaces the mail below these UIDs:\r\n";
+
+    private static readonly byte[] HeadBytes = Encoding.ASCII.GetBytes(Head);
 
     private OldCopy(Account account, Mailbox mailbox)
     {
@@ -25,13 +28,15 @@ internal sealed class OldCopy
     /// <summary>All messages but the records.</summary>
     public List<Mail> Mail { get; }
 
-    /// <summary>The digests of the records.</summary>
-    public HashSet<UInt128> Notes { get; } = [];
-
     public CopyRecord? Record { get; private set; }
 
     /// <summary>When the user left, if there is a record.</summary>
     public DateTimeOffset? Since { get; private set; }
+
+    public bool IsRecordInConsul { get; private set; }
+
+    /// <summary>True if a message that begins with these bytes is a record.</summary>
+    public static bool IsRecord(ReadOnlySpan<byte> content) => content.StartsWith(HeadBytes.AsSpan(0, 100));
 
     /// <summary>Stands for a store that has no mail of the user.</summary>
     public static OldCopy Empty(Account account) => new(account, new("", '/', [], [], []));
@@ -43,6 +48,7 @@ internal sealed class OldCopy
             if (copy.Mailbox.Mark is { } mark)
             {
                 await copy.ReadRecordsAsync(session, mark, stop);
+                await copy.ReadShortRecordAsync(mark, stop);
             }
 
             return copy;
@@ -72,17 +78,39 @@ internal sealed class OldCopy
     }
 
     /// <summary>False for a record or a probe that MailProxy wrote.</summary>
-    public bool IsUsers(Mail mail) => mail.Digest != Probes.MessageDigest && !Notes.Contains(mail.Digest);
+    public bool IsUsers(Mail mail) => !Account.Contents.IsOwn(mail.Digest);
 
-    public Task MarkAsync(CopyRecord record, DateTimeOffset since, CancellationToken stop) => Account.ByImapAsync(
-        async session =>
+    /// <summary>Writes the mark and the record. None of <see cref="Mail"/> may be late by that record.</summary>
+    public Task MarkAsync(CopyRecord record, DateTimeOffset since, CancellationToken stop) =>
+        Account.ByImapAsync(session => MarkAsync(session, record, since, stop), stop);
+
+    /// <inheritdoc cref="MarkAsync(CopyRecord, DateTimeOffset, CancellationToken)"/>
+    public async Task MarkAsync(ImapSession session, CopyRecord record, DateTimeOffset since, CancellationToken stop)
+    {
+        var name = Mailbox.Prefix + Mark;
+        await session.CreateAsync(name, stop);
+        var answer = await session.Imap.TryAppendAsync(name, @"\Seen", since, Encoding.ASCII.GetBytes(Head + record), stop);
+        if (answer.Status == "OK")
         {
-            var content = Encoding.ASCII.GetBytes(Head + record);
-            await session.CreateAsync(Mailbox.Prefix + Mark, stop);
-            await session.Imap.AppendAsync(Mailbox.Prefix + Mark, @"\Seen", since, content, stop);
-            Notes.Add(MailDigest.Of(content));
-        },
-        stop);
+            await ForgetShortRecordAsync(stop);
+            return;
+        }
+
+        var status = await session.StatusAsync(name, "UIDVALIDITY UIDNEXT", stop) ?? throw new MoveException($"{Mark} is gone");
+        var first = FirstLineOf(status.NumberOf("UIDVALIDITY"), status.NumberOf("UIDNEXT"));
+        await Account.Records.WriteAsync(Account.Node.Id, Account.Name, $"{first}\n{since:O}\n{record.Shorten(Mailbox)}", stop);
+        IsRecordInConsul = true;
+    }
+
+    /// <summary>Call this when the mark has gone, or has got a newer record.</summary>
+    public async Task ForgetShortRecordAsync(CancellationToken stop)
+    {
+        if (IsRecordInConsul)
+        {
+            await Account.Records.DeleteAsync(Account.Node.Id, Account.Name, stop);
+            IsRecordInConsul = false;
+        }
+    }
 
     /// <exception cref="MoveException">The mark has stayed.</exception>
     public async Task UnmarkAsync(CancellationToken stop)
@@ -92,6 +120,8 @@ internal sealed class OldCopy
             throw new MoveException(
                 $"the folder {Mark} at {Account.Node.Id} has mail of the user, or cannot be deleted. Move that mail to another folder there");
         }
+
+        await ForgetShortRecordAsync(stop);
     }
 
     /// <summary>Records that the live store has got these messages. Otherwise they would come again once the user has deleted them.</summary>
@@ -101,6 +131,18 @@ internal sealed class OldCopy
         {
             Record.AddSettled(late);
             await MarkAsync(Record, Since ?? time.GetUtcNow(), stop);
+        }
+    }
+
+    private static string FirstLineOf(uint validity, uint next) => string.Create(CultureInfo.InvariantCulture, $"mark={validity}={next}");
+
+    private async Task ReadShortRecordAsync(Folder mark, CancellationToken stop)
+    {
+        var lines = (await Account.Records.ReadAsync(Account.Node.Id, Account.Name, stop))?.Split('\n', 3);
+        if (lines is [var first, var date, var text] && first == FirstLineOf(mark.UidValidity, mark.UidNext)
+            && DateTimeOffset.TryParse(date, CultureInfo.InvariantCulture, out var since))
+        {
+            (Record, Since, IsRecordInConsul) = (CopyRecord.Parse(text), since, true);
         }
     }
 
@@ -116,11 +158,11 @@ internal sealed class OldCopy
         await session.ExamineAsync(mark, stop);
         foreach (var mail in Mail.FindAll(mail => mail.Folder.Path == Mark))
         {
-            if (await session.FetchAsync(mail.Uid, stop) is var (content, date) && content.AsSpan().StartsWith(Encoding.ASCII.GetBytes(Head)))
+            if (await session.FetchAsync(mail.Uid, stop) is var (content, date) && IsRecord(content))
             {
                 Record = CopyRecord.Parse(Encoding.Latin1.GetString(content));
                 Since = date;
-                Notes.Add(MailDigest.Of(content));
+                Account.Contents.NoteOwn(MailDigest.Of(content));
                 Mail.Remove(mail);
             }
         }

@@ -8,7 +8,9 @@ internal sealed class Watermarks
     private readonly List<(uint Validity, uint Next, string Name)> _folders = [];
     private readonly Dictionary<(string Name, uint Validity), uint?> _found = [];
 
-    public bool HasInbox => _folders.Exists(one => one.Name == "INBOX");
+    /// <summary>The counters of the INBOX, or null.</summary>
+    public InboxCounters? Inbox =>
+        _folders.Where(one => one.Name == "INBOX").Select(one => new InboxCounters(one.Validity, one.Next)).FirstOrDefault();
 
     public static Watermarks Of(Mailbox mailbox)
     {
@@ -50,9 +52,17 @@ internal sealed class Watermarks
         return next;
     }
 
-    /// <summary>True if this INBOX continues the one that was copied.</summary>
-    public bool IsContinuedBy(Folder? inbox) => inbox is not null
-        && _folders.Exists(one => one.Name == "INBOX" && (one.Next <= 1 || (one.Validity == inbox.UidValidity && one.Next <= inbox.UidNext)));
+    /// <summary>False if an INBOX with mail was copied, and this one does not continue it.</summary>
+    public bool IsContinuedBy(Folder? inbox)
+    {
+        if (Inbox is not { UidNext: > 1 } copied)
+        {
+            return true;
+        }
+
+        LiveFolder[] live = inbox is null ? [] : [new InboxCounters(inbox.UidValidity, inbox.UidNext).ToFolder()];
+        return !new CopyComparison([copied.ToFolder()], new("", live, []), isWhole: false).IsParted;
+    }
 
     public override string ToString() =>
         string.Concat(_folders.Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.Validity} {one.Next} {one.Name}\r\n")));

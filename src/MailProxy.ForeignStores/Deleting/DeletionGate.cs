@@ -3,49 +3,68 @@ using System.Text.Json.Nodes;
 namespace MailProxy.ForeignStores.Deleting;
 
 /// <summary>
-/// Everything that deletes mail or scripts at a store that is no reference store goes through this class. Each method first
-/// asks <see cref="MayGo(Review, Mail)"/> for all that it could delete, and then <see cref="RequireRightAsync"/>.
+/// Everything that deletes mail or scripts at a store that is no reference store goes through this class. Only what is
+/// in a synced set-aside file may go, and only after <see cref="RequireRightAsync"/>. <see cref="SavedMail"/> later takes
+/// out of those files what the live store still returns.
 /// </summary>
 /// <param name="copy">The account in which mail is deleted.</param>
-/// <param name="twoCopies">Null in an erasure, whose review has no live mail, so that only what is set aside may go.</param>
+/// <param name="twoCopies">Null in an erasure, which relies on no other store.</param>
 internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideWriter setAside, LockCheck requireLock)
 {
     private const int BatchMessages = 500;
 
-    /// <summary>Sets aside what the live store lacks. Throws if any of it does not look deleted by the user.</summary>
-    public async Task PrepareAsync(Review review, List<Mail> missing, List<Script> scripts, Fates fates, CancellationToken stop)
+    private readonly HashSet<(string Folder, uint Uid, UInt128 Guid)> _givenUp = [];
+    private bool _hasDeleted;
+
+    /// <summary>Lets messages go that cannot be read. Only for those that <c>--skip-damaged</c> has named to the operator.</summary>
+    public void GiveUp(IEnumerable<Mail> damaged) => _givenUp.UnionWith(damaged.Select(KeyOf));
+
+    /// <summary>Sets aside all that will go. Throws if the live store lacks a message that does not look deleted by the user.</summary>
+    /// <param name="going">The messages of the review that are to be deleted.</param>
+    /// <param name="scripts">Those of its missing scripts that are.</param>
+    public async Task PrepareAsync(Review review, List<Mail> going, List<Script> scripts, MissingMail judge, CancellationToken stop)
     {
-        if (Objections.Find(setAside.User, review, missing, fates) is { } objection)
+        var missing = review.Missing.Intersect(going).Where(mail => !setAside.Keeps(mail.Digest) && !IsGivenUp(mail)).ToList();
+        if (Objections.Find(setAside.User, review, missing, judge) is { } objection)
         {
-            throw new MoveException(objection);
+            throw objection;
         }
 
-        await setAside.WriteAsync(missing, scripts, fates, stop);
+        await setAside.SaveAsync(going.Except(missing).Where(review.Copy.IsUsers), [], stop);
+        await setAside.KeepAsync(missing, scripts, mail => judge.Of(mail).Absence, judge.Of, stop);
     }
 
-    /// <summary>Sets aside this mail and all scripts, in a file that does not end. Throws if a message cannot be read.</summary>
+    /// <summary>Sets aside this mail and all scripts for good. Throws if a message cannot be read.</summary>
     public async Task PrepareErasureAsync(Review review, List<Mail> mail, CancellationToken stop)
     {
-        if (mail.Find(one => one.Digest == 0) is { } damaged)
+        if (mail.FindAll(one => one.Digest == 0) is { Count: > 0 } damaged)
         {
-            throw new MoveException(Objections.OfUnreadable(copy.Node.Id, damaged));
+            throw Objections.OfUnreadable(copy.Node.Id, damaged);
         }
 
-        await setAside.WriteAsync(mail, review.MissingScripts, new(review.LiveMailbox, record: null), stop);
+        await setAside.KeepAsync(mail, review.MissingScripts, _ => Absence.Unexplained, _ => Absence.Unexplained, stop);
     }
 
-    /// <summary>Runs <c>doveadm backup</c>, which may delete any message and script of the copy.</summary>
-    public async Task<DoveadmAnswer> MirrorAsync(Review review, JsonObject parameters, CancellationToken stop)
+    /// <summary>Call this when a command gives up. If it has deleted nothing, what it has saved needs no verifying.</summary>
+    public async Task DiscardUnusedAsync()
     {
-        RequireReasonsForAll(review);
-        await RequireRightAsync(stop);
-        return await Deletions.MirrorAsync(copy.Doveadm!, parameters, stop);
+        if (!_hasDeleted)
+        {
+            await setAside.DiscardAsync();
+        }
+    }
+
+    /// <summary>Runs <c>doveadm backup</c>, which deletes what the copy has and the live store has not, or has elsewhere.</summary>
+    public Task<DoveadmAnswer> MirrorAsync(Review review, JsonObject parameters, CancellationToken stop)
+    {
+        RequireSaved(review, review.Going);
+        return Deletions.MirrorAsync(copy.Doveadm!, parameters, RequireRightAsync, stop);
     }
 
     /// <summary>Gives an INBOX that has used no UID the ids and the mail of the live one.</summary>
     public async Task<DoveadmAnswer> AdoptInboxAsync(Review review, JsonObject parameters, CancellationToken stop)
     {
-        RequireReasonsForAll(review);
+        RequireSaved(review, review.Going);
         await RequireRightAsync(stop);
 
         // If the UIDVALIDITYs differ, sync may give the live INBOX that of the copy.
@@ -53,7 +72,19 @@ internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideW
         var validity = live.UidValidity.ToString(CultureInfo.InvariantCulture);
         await copy.Doveadm!.RequireAsync("mailboxUpdate", new() { ["user"] = copy.Name, ["mailbox"] = "INBOX", ["uidValidity"] = validity }, stop);
         parameters["mailbox"] = "INBOX";
-        return await Deletions.SyncAsync(copy.Doveadm!, parameters, isLong: true, stop);
+        return await Deletions.SyncAsync(copy.Doveadm!, parameters, RequireRightAsync, stop);
+    }
+
+    /// <summary>Expunges the messages that a mirror would leave although they are not the live ones. It then copies them again.</summary>
+    public async Task ExpungeStaleAsync(ImapSession session, Review review, CancellationToken stop)
+    {
+        RequireSaved(review, review.Stale);
+        foreach (var folder in review.Stale.GroupBy(mail => mail.Folder))
+        {
+            ImapClient.Require(await session.Imap.RunAsync($"SELECT {ImapClient.Quote(folder.Key.Name)}", stop), folder.Key.Path);
+            await ExpungeAsync(session, folder, stop);
+            await session.LeaveAsync(folder.Key, stop);
+        }
     }
 
     /// <summary>Lets a Dovecot log in at another store, to copy a folder whose name and GUID neither has.</summary>
@@ -68,7 +99,7 @@ internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideW
             ["mailboxGuid"] = guid,
             ["destination"] = new JsonArray(destination),
         };
-        return Deletions.SyncAsync(target.Doveadm!, parameters, isLong: false, stop);
+        return Deletions.SyncAsync(target.Doveadm!, parameters, requireRight: null, stop);
     }
 
     /// <summary>Makes the copy forget which folders were deleted there.</summary>
@@ -82,7 +113,9 @@ internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideW
     /// <summary>Empties the INBOX, and makes Dovecot forget its UIDs. Returns false if it is no Maildir.</summary>
     public async Task<bool> TryResetInboxAsync(Review review, CancellationToken stop)
     {
-        RequireReasonsForAll(review);
+        var inbox = review.Copy.Mail.FindAll(mail => mail.Folder.Name == "INBOX");
+        await setAside.SaveAsync(inbox, [], stop);
+        RequireSaved(review, inbox);
         await RequireRightAsync(stop);
         await copy.EndSessionsAsync();
         return await Deletions.TryResetInboxAsync(copy, review.Copy.Mailbox.Inbox?.UidNext ?? 1, stop);
@@ -107,39 +140,28 @@ internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideW
     {
         var (now, mail) = await SelectAsync(session, folder, stop);
         var going = mail.FindAll(one => MayGo(review, one));
-        foreach (var batch in going.Chunk(BatchMessages))
-        {
-            await RequireRightAsync(stop);
-            await Deletions.ExpungeAsync(session, batch, stop);
-        }
-
+        await ExpungeAsync(session, going, stop);
         await session.LeaveAsync(now, stop);
         return going;
     }
 
-    /// <summary>Deletes those of the chosen scripts that may go. Returns those that stay.</summary>
+    /// <summary>Deletes those of the chosen scripts that the live store has, or that are set aside. Returns those that stay.</summary>
     /// <param name="live">The scripts that the live store has just handed out.</param>
     public async Task<List<Script>> DeleteScriptsAsync(SieveClient sieve, Scripts live, Func<Script, bool> isChosen, CancellationToken stop)
     {
         var now = await sieve.ReadAsync(stop);
         var chosen = now.All.Where(isChosen).ToList();
-        foreach (var script in chosen.Where(script => MayGo(live, script)))
+        await setAside.SaveAsync([], chosen.Where(live.Has), stop);
+        foreach (var script in chosen.Where(MayGo))
         {
             await RequireRightAsync(stop);
             await Deletions.DeleteScriptAsync(sieve, script.Name, isActive: script.Name == now.Active, stop);
         }
 
-        return chosen.FindAll(script => !MayGo(live, script));
+        return chosen.FindAll(script => !MayGo(script));
     }
 
-    /// <summary>Makes mdbox give back the room of messages that have been expunged.</summary>
-    public async Task FreeRoomAsync(Doveadm doveadm, CancellationToken stop)
-    {
-        await RequireRightAsync(stop);
-        await Deletions.FreeRoomAsync(doveadm, copy.Name, stop);
-    }
-
-    /// <summary>Finishes a deletion that a gate has allowed, perhaps in an earlier command.</summary>
+    /// <summary>Makes mdbox free the files of messages that have been expunged, perhaps by an earlier command.</summary>
     public static Task FreeExpungedAsync(Account account, CancellationToken stop) =>
         Deletions.FreeRoomAsync(account.Doveadm!, account.Name, stop);
 
@@ -148,7 +170,7 @@ internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideW
     {
         var now = await session.SelectAsync(mark, stop);
         var mail = now.AllMail();
-        await new ContentReader().DigestAsync(session, mail, stop);
+        await old.Account.Contents.DigestAsync(session, mail, stop);
         await session.LeaveAsync(now, stop);
         return mail.Exists(old.IsUsers) ? Removal.HasNewMail : await Deletions.DeleteFolderAsync(session, now, old.Mailbox.Prefix, stop);
     }
@@ -187,33 +209,32 @@ internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideW
     public static Task RemoveProbeFileAsync(AltStorage storage, Guid probe, CancellationToken stop) =>
         Deletions.DeleteFileAsync(storage, Probes.FileName(probe), stop);
 
+    private static (string, uint, UInt128) KeyOf(Mail mail) => (mail.Folder.Name, mail.Uid, mail.Message.Guid);
+
+    private bool IsGivenUp(Mail mail) => mail.Digest == 0 && _givenUp.Contains(KeyOf(mail));
+
     private bool MayGo(Review review, Mail mail)
     {
-        // The store that serves the user has it.
-        if (review.LiveHas(mail))
-        {
-            return true;
-        }
-
-        // It is set aside, in a file that has been synced.
-        if (setAside.Has(mail))
-        {
-            return true;
-        }
-
-        // It is no mail, but a record or a probe that MailProxy wrote.
-        return !review.Copy.IsUsers(mail);
+        // A record or a probe that MailProxy wrote is no mail.
+        return setAside.Has(mail.Digest) || !review.Copy.IsUsers(mail) || IsGivenUp(mail);
     }
 
-    private bool MayGo(Scripts live, Script script) => live.Has(script) || setAside.Has(script) || script.Digest == Probes.Script.Digest;
+    private bool MayGo(Script script) => setAside.Has(script.Digest) || script.Digest == Probes.Script.Digest;
 
-    private void RequireReasonsForAll(Review review)
+    private void RequireSaved(Review review, List<Mail> going)
     {
-        var mayMailGo = review.Copy.Mail.TrueForAll(mail => MayGo(review, mail));
-        var mayScriptsGo = review.CopyScripts.All.All(script => MayGo(review.LiveScripts, script));
-        if (!mayMailGo || !mayScriptsGo)
+        if (!going.TrueForAll(mail => MayGo(review, mail)) || !review.MissingScripts.TrueForAll(MayGo))
         {
             throw new MoveException($"the mail at {copy.Node.Id} changed while it was set aside. Repeat the command");
+        }
+    }
+
+    private async Task ExpungeAsync(ImapSession session, IEnumerable<Mail> mail, CancellationToken stop)
+    {
+        foreach (var batch in mail.Chunk(BatchMessages))
+        {
+            await RequireRightAsync(stop);
+            await Deletions.ExpungeAsync(session, batch, stop);
         }
     }
 
@@ -225,6 +246,7 @@ internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideW
         }
 
         await requireLock(stop);
+        _hasDeleted = true;
     }
 
     // The folder is read in the session that deletes, because mail may have come since the review.

@@ -11,14 +11,15 @@ internal static class Deletions
 
     private static readonly string[] FolderLogs = ["dovecot.mailbox.log", "dovecot.mailbox.log.2"];
 
-    public static Task<DoveadmAnswer> MirrorAsync(Doveadm doveadm, JsonObject parameters, CancellationToken stop) =>
-        doveadm.RunAsync("backup", parameters, stop, isLong: true);
+    public static Task<DoveadmAnswer> MirrorAsync(Doveadm doveadm, JsonObject parameters, LockCheck requireRight, CancellationToken stop) =>
+        doveadm.RunLongAsync("backup", parameters, requireRight, stop);
 
     /// <summary>Copies in one direction. Unlike <c>backup</c>, this gives a folder the other store's ids, instead of deleting it.</summary>
-    public static Task<DoveadmAnswer> SyncAsync(Doveadm doveadm, JsonObject parameters, bool isLong, CancellationToken stop)
+    /// <param name="requireRight">Null for a folder that neither store has.</param>
+    public static Task<DoveadmAnswer> SyncAsync(Doveadm doveadm, JsonObject parameters, LockCheck? requireRight, CancellationToken stop)
     {
         parameters["onewaySync"] = true;
-        return doveadm.RunAsync("sync", parameters, stop, isLong);
+        return requireRight is null ? doveadm.RunAsync("sync", parameters, stop) : doveadm.RunLongAsync("sync", parameters, requireRight, stop);
     }
 
     public static Task FreeRoomAsync(Doveadm doveadm, string user, CancellationToken stop) =>

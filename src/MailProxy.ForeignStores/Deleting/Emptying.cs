@@ -23,6 +23,11 @@ internal sealed class Emptying(Account account, DeletionGate gate, string again)
             await notes.WriteLineAsync($"{user}: The folders in '{PrintableText.Of(prefix)}' are not the user's own, and stay.");
         }
 
+        foreach (var name in mailbox.Closed)
+        {
+            Left.Add($"{PrintableText.Of(name)} stays, because {account.Node.Id} does not open it. Give the user the right r on it, and {again}");
+        }
+
         foreach (var (folder, others) in await account.ByImapAsync(session => SharedFolders.FindAsync(session, mailbox, account.Name, stop), stop))
         {
             Leave(folder, $"{PrintableText.Of(folder.Path)} stays, because it is shared with {others}. Take those rights away, and {again}");
@@ -37,14 +42,7 @@ internal sealed class Emptying(Account account, DeletionGate gate, string again)
         }
     }
 
-    public async Task DeleteMailAsync(Review review, CancellationToken stop)
-    {
-        await account.ByImapAsync(session => DeleteMailAsync(session, review, stop), stop);
-        if (account.Doveadm is { } doveadm)
-        {
-            await gate.FreeRoomAsync(doveadm, stop);
-        }
-    }
+    public Task DeleteMailAsync(Review review, CancellationToken stop) => account.ByImapAsync(session => DeleteMailAsync(session, review, stop), stop);
 
     private void Leave(Folder folder, string sentence)
     {
@@ -65,7 +63,7 @@ internal sealed class Emptying(Account account, DeletionGate gate, string again)
         {
             if (folder.Name == "INBOX")
             {
-                await EmptyAsync(session, review, folder, stop);
+                Deleted.AddRange(await EmptyAsync(session, review, folder, stop));
             }
             else
             {
@@ -73,21 +71,42 @@ internal sealed class Emptying(Account account, DeletionGate gate, string again)
             }
         }
 
-        var rest = (await session.ReadAsync(withMessages: true, stop)).WithoutMark();
-        foreach (var folder in rest.Folders.Where(folder => folder.Messages.Count > 0 && !Stays(rest, folder)))
-        {
-            Leave(folder, $"{PrintableText.Of(folder.Path)} has {folder.Messages.Count} messages now. If {account.Node.Id} keeps deleted mail "
-                + $"there, as lazy_expunge does, the room is free when that mail ends. Otherwise they are new: {again}");
-        }
+        var hasKeptDeletedMail = await SweepAsync(session, review, stop);
 
         // The record goes last, and only if the next purge does not need it.
-        if (Left.Count == 0 && mailbox.Mark is { } mark)
+        if (Left.Count > 0 || mailbox.Mark is not { } mark)
         {
-            await EmptyAsync(session, review, mark, stop);
+            return;
+        }
+
+        if (review.Copy is { IsRecordInConsul: true, Record: { } record, Since: { } since })
+        {
+            // There is room now. A mark that has had a record shows that the purge is complete.
+            await review.Copy.MarkAsync(session, record, since, stop);
+        }
+
+        await EmptyAsync(session, review, mark, stop);
+        if (hasKeptDeletedMail)
+        {
+            await SweepAsync(session, review, stop);
         }
     }
 
-    private async Task EmptyAsync(ImapSession session, Review review, Folder folder, CancellationToken stop)
+    // With lazy_expunge, deleted mail turns up in another folder, and only an expunge there frees its files.
+    private async Task<bool> SweepAsync(ImapSession session, Review review, CancellationToken stop)
+    {
+        var rest = (await session.ReadAsync(withMessages: true, stop)).WithoutMark();
+        var filled = rest.Folders.Where(folder => folder.Messages.Count > 0 && !Stays(rest, folder)).ToList();
+        foreach (var folder in filled)
+        {
+            await EmptyAsync(session, review, folder, stop);
+        }
+
+        return filled.Count > 0;
+    }
+
+    // Returns the messages that have gone.
+    private async Task<List<Mail>> EmptyAsync(ImapSession session, Review review, Folder folder, CancellationToken stop)
     {
         var expunged = await gate.EmptyAsync(session, review, folder, stop);
         var now = await session.SelectAsync(folder, stop);
@@ -95,7 +114,6 @@ internal sealed class Emptying(Account account, DeletionGate gate, string again)
 
         // Dovecot answers OK also if it has no right to expunge.
         var remaining = now.Messages.Select(message => message.Uid).ToHashSet();
-        Deleted.AddRange(expunged.Where(mail => !remaining.Contains(mail.Uid)));
         if (expunged.Exists(mail => remaining.Contains(mail.Uid)))
         {
             Leave(folder, $"{account.Node.Id} did not expunge the mail in {PrintableText.Of(folder.Path)}");
@@ -104,6 +122,8 @@ internal sealed class Emptying(Account account, DeletionGate gate, string again)
         {
             LeaveNewMail(folder);
         }
+
+        return expunged.FindAll(mail => !remaining.Contains(mail.Uid));
     }
 
     private async Task DeleteFolderAsync(ImapSession session, Review review, Folder folder, CancellationToken stop)

@@ -22,6 +22,11 @@ internal static class Erasure
         }
 
         await emptying.DeleteMailAsync(review, stop);
+        if (copy.Account.Doveadm is not null)
+        {
+            await DeletionGate.FreeExpungedAsync(copy.Account, stop);
+        }
+
         if (emptying.Left.Count == 0 && copy.Mailbox.Mark is not null)
         {
             await copy.UnmarkAsync(stop);

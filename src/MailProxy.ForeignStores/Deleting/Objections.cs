@@ -1,35 +1,54 @@
 namespace MailProxy.ForeignStores.Deleting;
 
-/// <summary>Words why nothing may be deleted in a copy.</summary>
+/// <summary>Words why nothing may be deleted in a copy. Each message has sentences without the last full stop.</summary>
 internal static class Objections
 {
-    /// <summary>Returns sentences without the last full stop, or null if each missing message may be set aside.</summary>
+    /// <summary>Returns null if each missing message may be set aside.</summary>
     /// <param name="user">The canonical name.</param>
-    public static string? Find(string user, Review review, List<Mail> missing, Fates fates)
+    public static MoveException? Find(string user, Review review, List<Mail> missing, MissingMail judge)
     {
-        var byFate = missing.ToLookup(fates.Of);
+        var refused = missing.ToLookup(mail => judge.Of(mail).Refusal);
         var (copy, live) = (review.Copy.Account.Node.Id, review.Live.Node.Id);
         var merge = $"mailproxy user merge {ShellWord.Of(user)} --from {ShellWord.Of(copy)}";
-        if (byFate[Fate.Lost].Any())
+        if (refused[MoveCauses.Parted].Count() is > 0 and var parted)
         {
-            return $"{live} does not have {byFate[Fate.Lost].Count()} of its messages any more, and they do not look deleted by {user}. "
-                + $"It may have been put back, or its UIDs or UIDVALIDITY change. {copy} still has them: bring them over with '{merge} --all'";
+            return new(
+                $"{live} does not have {parted} of its messages any more, and they do not look deleted by {user}. It may have been put back, "
+                + $"it cannot read them, or its UIDs or UIDVALIDITY change. {copy} still has them: bring them over with '{merge} --all'")
+            {
+                Cause = MoveCauses.Parted,
+            };
         }
 
-        if (byFate[Fate.NeverThere].Any())
+        if (refused[MoveCauses.NotCopied].Any())
         {
-            var counts = byFate[Fate.NeverThere].CountBy(mail => mail.Folder.Path).Select(folder => (folder.Key, folder.Value));
+            var counts = refused[MoveCauses.NotCopied].CountBy(mail => mail.Folder.Path).Select(folder => (folder.Key, folder.Value));
             var found = $"{ForeignMail.Describe([.. counts], user, live, copy)}. A move would delete it, and so would a purge";
-            return fates.IsRouteOutdated
-                ? $"{found}. {live} has only an old copy, so the route is out of date: run 'mailproxy locate {ShellWord.Of(user)} --pin', "
+            var advice = judge.IsRouteOutdated
+                ? $"{live} has only an old copy, so the route is out of date: run 'mailproxy locate {ShellWord.Of(user)} --pin', "
                     + $"or bring the mail over with '{merge} --all'"
-                : $"{found}. Bring it over with '{merge}'";
+                : $"Bring it over with '{merge}'";
+            return new($"{found}. {advice}") { Cause = MoveCauses.NotCopied };
         }
 
-        return byFate[Fate.Unreadable].FirstOrDefault() is { } damaged ? OfUnreadable(copy, damaged) : null;
+        return refused[MoveCauses.Damaged].Any() ? OfUnreadable(copy, [.. refused[MoveCauses.Damaged]]) : null;
     }
 
-    public static string OfUnreadable(string store, Mail mail) =>
-        $"{store} cannot read UID {mail.Uid} of {PrintableText.Of(mail.Folder.Path)}, so it can be neither compared "
-        + "nor set aside. Repair or expunge it there";
+    public static MoveException OfUnreadable(string store, List<Mail> mail)
+    {
+        var more = mail.Count > 1 ? $" and {mail.Count - 1} more" : "";
+        return new(
+            $"{store} cannot read UID {mail[0].Uid} of {PrintableText.Of(mail[0].Folder.Path)}{more}, so that can be neither "
+            + "compared nor set aside. Look for a missing key or plugin there. Otherwise repair or expunge it there")
+        {
+            Cause = MoveCauses.Damaged,
+        };
+    }
+
+    public static MoveException OfClosedFolder(string store, string folder) => new(
+        $"{store} has the folder '{PrintableText.Of(folder)}' on its disk, and does not open it, so it cannot be set aside. "
+        + "Give the user the right r on it, or move it away there")
+    {
+        Cause = MoveCauses.MailAtTarget,
+    };
 }

@@ -27,22 +27,48 @@ internal sealed class Purge
 
     public async Task<PurgeResult> RunAsync(CancellationToken stop)
     {
-        OldCopy.RequireUnmarked(_live, await _live.ReadAsync(stop, withMessages: false));
+        try
+        {
+            return await PurgeAsync(stop);
+        }
+        catch
+        {
+            await _gate.DiscardUnusedAsync();
+            throw;
+        }
+    }
+
+    // A script that the live store never had, octet for octet, is not set aside, but stays.
+    private static List<Script> ChangedScriptsOf(Review review) => review.MissingScripts.FindAll(
+        script => review.Copy.Record?.WasCopied(script) == true || (script.IsUtf8 && review.LiveScripts.Find(script.Name) is not null));
+
+    private async Task<PurgeResult> PurgeAsync(CancellationToken stop)
+    {
+        var mailbox = await _live.ReadAsync(stop);
+        OldCopy.RequireUnmarked(_live, mailbox);
         var old = await OldCopy.ReadAsync(_old, stop);
         _old.Contents.Progress = count => ReportProgress(count, old.Mail.Count);
         await _emptying.LeaveSharedFoldersAsync(old.Mailbox, _order.Copies.User, _order.Notes, stop);
+        var staying = old.Mailbox.Folders.Where(folder => _emptying.Stays(old.Mailbox, folder)).Select(folder => folder.Name).ToHashSet();
+        var going = old.Mail.FindAll(mail => !staying.Contains(mail.Folder.Name));
+        if (!_order.IsDryRun)
+        {
+            // Saving gives the old copy's digests too, so that each store is read once before the deletion.
+            await Task.WhenAll(_live.DigestAsync(mailbox.AllMail(), stop), _setAside.SaveAsync(going, [], stop));
+        }
 
         var review = await Review.ForPurgeAsync(old, _live, stop);
-        var late = review.Unpaired.FindAll(mail => mail.Digest != 0 && old.IsUsers(mail) && old.Record?.IsLate(mail) == true);
-        var missing = MissingOf(review).Except(late).ToList();
-        if (Objections.Find(_order.Copies.User, review, missing, new(review.LiveMailbox, old.Record)) is { } objection)
+        var unpaired = Matching.FindUnpaired(old.Mail, review.Present);
+        var late = unpaired.FindAll(mail => mail.Digest != 0 && old.IsUsers(mail) && old.Record?.IsLate(mail) == true);
+        var missing = review.Missing.Intersect(going).Except(late).ToList();
+        if (Objections.Find(_order.Copies.User, review, missing, new(review, old.Record)) is { } objection)
         {
-            throw new MoveException(objection);
+            throw objection;
         }
 
         if (_order.IsDryRun)
         {
-            _emptying.Deleted.AddRange(old.Mail.Where(mail => !_emptying.Stays(old.Mailbox, mail.Folder)));
+            _emptying.Deleted.AddRange(going);
             LeaveScripts(review.MissingScripts.Except(ChangedScriptsOf(review)));
             return Result(old, late.Count, missing.Count + ChangedScriptsOf(review).Count);
         }
@@ -57,16 +83,10 @@ internal sealed class Purge
         // Reading may have taken hours. This look reads only what has changed, such as the late mail.
         review = await _twoCopies.ProveForPurgeAsync(old, stop);
         OldCopy.RequireUnmarked(_live, review.LiveMailbox);
-        await _gate.PrepareAsync(review, MissingOf(review), ChangedScriptsOf(review), new(review.LiveMailbox, old.Record), stop);
+        await _gate.PrepareAsync(review, going, ChangedScriptsOf(review), new(review, old.Record), stop);
         await DeleteAsync(review, stop);
         return Result(old, brought, _setAside.Files.Sum(file => file.Messages + file.Scripts));
     }
-
-    // A script that the live store never had, octet for octet, is not set aside, but stays.
-    private static List<Script> ChangedScriptsOf(Review review) => review.MissingScripts.FindAll(
-        script => review.Copy.Record?.WasCopied(script) == true || (script.IsUtf8 && review.LiveScripts.Find(script.Name) is not null));
-
-    private List<Mail> MissingOf(Review review) => review.Missing.FindAll(mail => !_emptying.Stays(review.Copy.Mailbox, mail.Folder));
 
     private void LeaveScripts(IEnumerable<Script> scripts) => _emptying.Left.AddRange(
         scripts.Select(script => $"{_live.Node.Id} does not show its Sieve script '{PrintableText.Of(script.Name)}' unchanged, so that stays"));
@@ -111,6 +131,9 @@ internal sealed class Purge
     private PurgeResult Result(OldCopy old, long brought, long setAside)
     {
         var mail = _emptying.Deleted.FindAll(old.IsUsers);
-        return new(mail.Count, mail.Sum(one => one.Message.Size), brought, setAside, _setAside.Files, _emptying.Left);
+        return new(mail.Count, mail.Sum(one => one.Message.Size), brought, setAside, _setAside.Files, _emptying.Left)
+        {
+            IsInboxSeparate = _twoCopies.IsInboxProven,
+        };
     }
 }

@@ -3,8 +3,8 @@ namespace MailProxy.ForeignStores.Deleting;
 /// <summary>What the live store has handed out just now, beside a copy in which mail is to be deleted.</summary>
 internal sealed class Review
 {
-    private readonly HashSet<UInt128> _digests = [];
-    private readonly HashSet<UInt128> _guids = [];
+    private HashSet<UInt128> _digests = [];
+    private HashSet<UInt128> _unreadableGuids = [];
 
     private Review(OldCopy copy, Account live, Mailbox mailbox)
     {
@@ -19,27 +19,40 @@ internal sealed class Review
 
     public Mailbox LiveMailbox { get; private set; }
 
+    /// <summary>The messages of <see cref="LiveMailbox"/>.</summary>
+    public List<Mail> Present { get; private set; } = [];
+
     public Scripts CopyScripts { get; private set; } = Scripts.None;
 
     public Scripts LiveScripts { get; private set; } = Scripts.None;
 
-    /// <summary>The messages for which the live store has no copy of their own. It may have one with the same content.</summary>
-    public List<Mail> Unpaired { get; private set; } = [];
+    /// <summary>The copy's messages that the deleter will expunge or refile.</summary>
+    public List<Mail> Going { get; private set; } = [];
 
-    /// <summary>The messages whose content the live store lacks.</summary>
-    public List<Mail> Missing => Unpaired.FindAll(mail => !LiveHas(mail) && Copy.IsUsers(mail));
+    /// <summary>Those of them that a mirror would leave, because only their content differs from the live ones.</summary>
+    public List<Mail> Stale { get; private set; } = [];
+
+    /// <summary>Those whose content the live store has not handed out.</summary>
+    public List<Mail> Missing => Going.FindAll(mail => !_digests.Contains(mail.Digest) && Copy.IsUsers(mail));
 
     public List<Script> MissingScripts => [.. CopyScripts.All.Where(script => !LiveScripts.Has(script) && script.Digest != Probes.Script.Digest)];
 
-    public bool LiveShowsProbe => _digests.Contains(Probes.MessageDigest);
+    public bool LiveShowsProbe => Present.Exists(mail => mail.Digest == Probes.MessageDigest && mail.Folder.Name == "INBOX");
 
-    /// <summary>Before a mirroring pass, equal GUIDs and sizes count as equal contents.</summary>
-    public static Task<Review> ForMirrorAsync(OldCopy copy, Account live, Mailbox mailbox, CancellationToken stop) =>
-        new Review(copy, live, mailbox).ReadAsync(trustsGuids: true, stop);
+    /// <summary>A mirror leaves a message that has the same place and GUID at both stores, so its content need not be read.</summary>
+    /// <param name="readsCommon">True to compare such contents too, because this move has not copied them.</param>
+    public static Task<Review> ForMirrorAsync(OldCopy copy, Account live, Mailbox mailbox, bool readsCommon, CancellationToken stop)
+    {
+        var review = new Review(copy, live, mailbox);
+        return review.ReadAsync(() => review.CompareForMirrorAsync(readsCommon, stop), stop);
+    }
 
     /// <summary>Before a purge, only contents count. Dovecot tells GUID and size also of a message whose file is gone.</summary>
-    public static async Task<Review> ForPurgeAsync(OldCopy copy, Account live, CancellationToken stop) =>
-        await new Review(copy, live, await live.ReadAsync(stop)).ReadAsync(trustsGuids: false, stop);
+    public static async Task<Review> ForPurgeAsync(OldCopy copy, Account live, CancellationToken stop)
+    {
+        var review = new Review(copy, live, await live.ReadAsync(stop)) { Going = copy.Mail };
+        return await review.ReadAsync(() => Task.WhenAll(copy.Account.DigestAsync(copy.Mail, stop), live.DigestAsync(review.Present, stop)), stop);
+    }
 
     /// <summary>In an erasure no store is live, so everything is missing.</summary>
     public static async Task<Review> ForErasureAsync(OldCopy copy, CancellationToken stop)
@@ -47,21 +60,24 @@ internal sealed class Review
         await copy.Account.DigestAsync(copy.Mail, stop);
         return new(copy, copy.Account, OldCopy.Empty(copy.Account).Mailbox)
         {
-            Unpaired = copy.Mail,
+            Going = copy.Mail,
             CopyScripts = await copy.Account.ReadScriptsAsync(stop) ?? Scripts.None,
         };
     }
 
-    public bool LiveHas(Mail mail) => _digests.Contains(mail.Digest) || _guids.Contains(mail.Message.Guid);
+    /// <summary>True if the live store lists the message, in any folder, and has not handed it out.</summary>
+    public bool LiveCannotRead(Mail mail) => _unreadableGuids.Contains(mail.Message.Guid);
 
-    private async Task<Review> ReadAsync(bool trustsGuids, CancellationToken stop)
+    public LiveMail ToLiveMail() => LiveMailbox.ToLiveMail(Live.Node.Id, Present, LiveScripts);
+
+    private async Task<Review> ReadAsync(Func<Task> compare, CancellationToken stop)
     {
-        await CompareAsync(trustsGuids, stop);
+        await CompareAsync(compare);
         if (Missing.Count > 0)
         {
             // The user may have moved a message into a folder that had been read already.
             LiveMailbox = await Live.ReadAsync(stop);
-            await CompareAsync(trustsGuids, stop);
+            await CompareAsync(compare);
         }
 
         CopyScripts = await Copy.Account.ReadScriptsAsync(stop) ?? Scripts.None;
@@ -74,29 +90,53 @@ internal sealed class Review
         {
             // The INBOX tells whether the user has deleted them. A look from before the loss of a disk would say so too.
             LiveMailbox = await Live.ReadAsync(stop);
-            await CompareAsync(trustsGuids, stop);
+            await CompareAsync(compare);
         }
 
         return this;
     }
 
-    private async Task CompareAsync(bool trustsGuids, CancellationToken stop)
+    private async Task CompareAsync(Func<Task> compare)
     {
-        var present = LiveMailbox.AllMail();
-        _guids.Clear();
-        _digests.Clear();
-        if (trustsGuids)
+        Present = LiveMailbox.AllMail();
+        await compare();
+        _digests = [.. Present.Select(mail => mail.Digest).Where(digest => digest != 0)];
+        _unreadableGuids = [.. Present.Where(mail => mail.IsUnreadable).Select(mail => mail.Message.Guid).Where(guid => guid != 0)];
+    }
+
+    private async Task CompareForMirrorAsync(bool readsCommon, CancellationToken stop)
+    {
+        if (readsCommon)
         {
-            Unpaired = await Matching.FindUnpairedAsync(Copy.Account, Copy.Mail, Live, present, stop);
-            _guids.EnsureCapacity(present.Count);
-            _guids.UnionWith(present.Select(mail => mail.Message.Guid).Where(guid => guid != 0));
-        }
-        else
-        {
-            await Task.WhenAll(Copy.Account.DigestAsync(Copy.Mail, stop), Live.DigestAsync(present, stop));
-            Unpaired = Matching.FindUnpaired(Copy.Mail, present);
+            await ReadAtBothAsync(Copy.Mail, stop);
         }
 
-        _digests.UnionWith(present.Select(mail => mail.Digest).Where(digest => digest != 0));
+        // This reads the contents of all messages that their GUIDs do not pair.
+        await Matching.FindUnpairedAsync(Copy.Account, Copy.Mail, Live, Present, stop);
+        (Going, Stale) = ([], []);
+        foreach (var (mail, original) in Matching.InPlace(Copy.Mail, LiveMailbox, Present))
+        {
+            var hasSameGuid = mail.Message.Guid != 0 && mail.Message.Guid == original?.Message.Guid;
+            var areRead = mail.Digest != 0 && original is not null && original.Digest != 0;
+            var stays = areRead ? mail.Digest == original!.Digest : hasSameGuid && !mail.IsUnreadable;
+            if (!stays)
+            {
+                Going.Add(mail);
+            }
+
+            if (!stays && hasSameGuid)
+            {
+                Stale.Add(mail);
+            }
+        }
+
+        await ReadAtBothAsync(Going, stop);
+    }
+
+    private Task ReadAtBothAsync(List<Mail> copied, CancellationToken stop)
+    {
+        var guids = copied.Select(mail => mail.Message.Guid).Where(guid => guid != 0).ToHashSet();
+        var originals = guids.Count == 0 ? [] : Present.FindAll(mail => guids.Contains(mail.Message.Guid));
+        return Task.WhenAll(Copy.Account.DigestAsync(copied, stop), Live.DigestAsync(originals, stop));
     }
 }

@@ -46,24 +46,34 @@ internal sealed class TwoCopies(Account copy, Account live, MoveContext context,
     {
         await RequireOwnAltStorageAsync(stop);
         var inbox = old.Mailbox.Inbox ?? throw new MoveException($"{copy.Node.Id} shows no INBOX");
+        var isAppended = true;
         try
         {
-            var now = context.Time.GetUtcNow();
-            await WriteAsync(old.Mailbox, session => session.Imap.AppendAsync("INBOX", @"\Seen", now, Probes.Message, stop), stop);
-            await LookAsync(_ => false, waits: old.Mailbox.Mark is null, stop);
-            var review = await Review.ForPurgeAsync(old, live, stop);
-            if (review.LiveShowsProbe || ShowsFolder(review.LiveMailbox))
+            await WriteAsync(old.Mailbox, AppendAsync, stop);
+            if (isAppended)
             {
-                throw SameFiles();
-            }
+                await LookAsync(_ => false, waits: old.Mailbox.Mark is null, stop);
+                var review = await Review.ForPurgeAsync(old, live, stop);
+                if (review.LiveShowsProbe || ShowsFolder(review.LiveMailbox))
+                {
+                    throw SameFiles();
+                }
 
-            (IsProven, IsInboxProven) = (true, true);
-            return review;
+                (IsProven, IsInboxProven) = (true, true);
+                return review;
+            }
         }
         finally
         {
             await RemoveAsync(old.Mailbox, session => DeletionGate.RemoveProbeMessagesAsync(session, inbox, stop), stop);
         }
+
+        // A mailbox that is over quota takes no message, but a flag.
+        await ProveForMirrorAsync(old.Mailbox, waits: old.Mailbox.Mark is null, stop);
+        return await Review.ForPurgeAsync(old, live, stop);
+
+        async Task AppendAsync(ImapSession session) =>
+            isAppended = (await session.Imap.TryAppendAsync("INBOX", @"\Seen", context.Time.GetUtcNow(), Probes.Message, stop)).Status == "OK";
     }
 
     /// <summary>Two stores with mail of their own may still have one home, and so the same scripts.</summary>
@@ -218,5 +228,8 @@ internal sealed class TwoCopies(Account copy, Account live, MoveContext context,
     private MoveException SameFiles() => new(
         $"{copy.Node.Id} and {live.Node.Id} are not two copies: {Probes.Name}, which was written at {copy.Node.Id}, shows at {live.Node.Id}. "
         + "Give each store mail folders of its own, or make both servers one store (docs/shared-storage.md). "
-        + $"If an interrupted command has left a folder or message {Probes.Name} at {live.Node.Id}, delete that");
+        + $"If an interrupted command has left a folder or message {Probes.Name} at {live.Node.Id}, delete that")
+    {
+        Cause = MoveCauses.SameFiles,
+    };
 }

@@ -44,6 +44,15 @@ internal sealed class DovecotLooks(Doveadm doveadm, string store)
             ? number
             : throw new MoveException($"doveadm mailbox status told no {field}");
 
+    // The lowest UID is at most the one that the folder would have without gaps.
+    private static LiveFolder FolderOf(JsonNode? row)
+    {
+        var next = (uint)NumberOf(row, "uidnext");
+        var first = (uint)Math.Max(1, next - NumberOf(row, "messages"));
+        var messages = new Dictionary<uint, UInt128> { [first] = LiveFolder.Unread };
+        return new($"{row?["mailbox"]}", (uint)NumberOf(row, "uidvalidity"), next, messages);
+    }
+
     private static (string, JsonObject) StatusOf(Look look)
     {
         var fields = new JsonArray("messages", "uidvalidity", "uidnext");
@@ -64,7 +73,7 @@ internal sealed class DovecotLooks(Doveadm doveadm, string store)
             var answers = looks.Select(_ => new StoreMail(store)).ToArray();
             var rooted = await FindRootsAsync(looks, answers, stop);
             var present = await FindPresentAsync(looks, rooted, answers, stop);
-            var sums = present.Count == 0 ? [] : await doveadm.RunAsync(present.ConvertAll(index => StatusOf(looks[index])), isLong: false, stop);
+            var sums = present.Count == 0 ? [] : await doveadm.RunAsync(present.ConvertAll(index => StatusOf(looks[index])), stop);
             foreach (var (index, sum) in present.Zip(sums))
             {
                 answers[index] = sum.Rows is JsonArray rows ? Read(rows, looks[index]) : Refused("mailbox status", looks[index], sum);
@@ -81,7 +90,7 @@ internal sealed class DovecotLooks(Doveadm doveadm, string store)
 
     private async Task<List<(int Index, string Root)>> FindRootsAsync(IReadOnlyList<Look> looks, StoreMail[] answers, CancellationToken stop)
     {
-        var paths = await doveadm.RunAsync([.. looks.Select(look => DovecotFiles.PathQuestion(look.Login, "dir", "INBOX"))], isLong: false, stop);
+        var paths = await doveadm.RunAsync([.. looks.Select(look => DovecotFiles.PathQuestion(look.Login, "dir", "INBOX"))], stop);
         List<(int, string)> rooted = [];
         foreach (var (index, answer) in paths.Index())
         {
@@ -145,6 +154,7 @@ internal sealed class DovecotLooks(Doveadm doveadm, string store)
             Live = marks.Count == 0 ? size : null,
             Old = marks.Count == 0 ? null : size,
             Inbox = inbox is null ? null : new((uint)NumberOf(inbox, "uidvalidity"), (uint)NumberOf(inbox, "uidnext")),
+            Folders = marks.Count == 0 ? [.. folders.Where(row => NumberOf(row, "messages") > 0).Select(FolderOf)] : null,
         };
     }
 }

@@ -11,7 +11,11 @@ internal static class ImapLook
         var copy = await OldCopy.ReadAsync(account, stop);
         var size = new MailSize(copy.Mail.Count, copy.Mail.Sum(mail => mail.Message.Size), await FindNewestAsync(copy, stop));
         var inbox = copy.Mailbox.Inbox;
-        var found = new StoreMail(account.Node.Id) { Inbox = inbox is null ? null : new(inbox.UidValidity, inbox.UidNext) };
+        var found = new StoreMail(account.Node.Id)
+        {
+            Inbox = inbox is null ? null : new(inbox.UidValidity, inbox.UidNext),
+            Folders = FoldersOf(copy),
+        };
         if (copy.Mailbox.Mark is null)
         {
             return found with { Live = size };
@@ -31,6 +35,22 @@ internal static class ImapLook
             MergedInto = record.MergedInto,
             Departure = record.Move,
         };
+    }
+
+    // Of an old copy, only the mail that was copied counts.
+    private static List<LiveFolder> FoldersOf(OldCopy copy)
+    {
+        List<LiveFolder> folders = [];
+        foreach (var folder in copy.Mailbox.WithoutMark().Folders)
+        {
+            var next = copy.Record?.Marks.Of(folder) ?? folder.UidNext;
+            if (folder.Messages is [var first, ..] && first.Uid < next)
+            {
+                folders.Add(new(folder.Path, folder.UidValidity, next, new Dictionary<uint, UInt128> { [first.Uid] = LiveFolder.Unread }));
+            }
+        }
+
+        return folders;
     }
 
     // Only each folder's last message is asked for its date. For that, a Maildir may have to look at the file.

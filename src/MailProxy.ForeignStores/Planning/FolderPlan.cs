@@ -120,6 +120,11 @@ internal sealed record FolderPlan(Mailbox Source, Naming Target, CopyWay Way)
             return $"{store} has other people's folders below '{Folder.Decode(taken)}', where '{name}' would lie. Rename it first.";
         }
 
+        if (Way == CopyWay.Imapc && folder.IsUnlisted)
+        {
+            return $"an ACL hides '{name}' from LIST, so imapc would leave it out. Give the user the right l on it first.";
+        }
+
         return Way == CopyWay.Dsync && folder is { IsApart: true, Messages.Count: > 0 }
             ? $"'{name}' lies in a hidden namespace of its own, which dsync leaves out. Move its mail to another folder, or give --via."
             : null;

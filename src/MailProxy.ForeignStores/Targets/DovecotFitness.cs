@@ -226,7 +226,7 @@ internal sealed class DovecotFitness(Account source, Account target, Doveadm dov
         foreach (var folders in plan.Source.Folders.Where(folder => folder.Name.Length > SafeName).Chunk(FoldersAtOnce))
         {
             var questions = folders.Select(folder => DovecotFiles.PathQuestion(target.Name, "dir", Folder.Encode(plan.NameOf(folder.UnicodeName))));
-            foreach (var (folder, answer) in folders.Zip(await doveadm.RunAsync([.. questions], isLong: false, stop)))
+            foreach (var (folder, answer) in folders.Zip(await doveadm.RunAsync([.. questions], stop)))
             {
                 var path = answer.Rows is JsonArray and [JsonObject row] ? $"{row["path"]}" : "";
                 if (path.Split('/').Any(part => Encoding.UTF8.GetByteCount(part) > MaxFileName))

@@ -2,16 +2,16 @@ using System.Text.Json.Nodes;
 
 namespace MailProxy.ForeignStores.Targets;
 
-/// <summary>Runs <c>doveadm backup</c> at the new store until it succeeds. It goes on there when the caller has gone.</summary>
+/// <summary>Runs <c>doveadm backup</c> at the new store until it succeeds.</summary>
 internal sealed class DovecotMirror(
-    Account source, Account target, Doveadm doveadm, MirrorCheck check, DovecotFitness fitness, TextWriter output, TimeProvider time)
+    Account source, Account target, Doveadm doveadm, MirrorCheck check, RecordedBackups backups, DovecotFitness fitness,
+    TextWriter output, TimeProvider time)
 {
-    // A backup waits only this long for the user's lock. So one whose caller has gone either runs, which makes ours wait, or gives up soon.
-    public const int LockSeconds = 1;
-
     /// <summary>The exit code if mail has changed during the copy.</summary>
     public const int RunAgain = 2;
 
+    // A backup waits only this long for the user's lock, which Dovecot's replicator may have. Then the move looks again.
+    private const int LockSeconds = 1;
     private const int CannotDelete = 65;
     private const int Attempts = 4;
 
@@ -47,8 +47,14 @@ internal sealed class DovecotMirror(
             _hasMirrored = true;
             var since = time.GetUtcNow();
             var hasInbox = isLast || check.IsInboxProven;
-            var backup = check.Gate.MirrorAsync(review, await ParametersOfAsync(review, hasInbox, attempt, stop), stop);
+            var parameters = await ParametersOfAsync(review, hasInbox, attempt, stop);
+            var backup = backups.RunAsync(() => check.Gate.MirrorAsync(review, parameters, stop), stop);
             var exit = await ExplainAsync(WatchAsync(backup, isLast ? null : progress, stop), stop);
+            if (review.LiveMailbox.Folders.Any(folder => folder.IsUnlisted))
+            {
+                target.Hidden!.ForgetUnlisted();
+            }
+
             if (exit == 0 && hasInbox)
             {
                 check.NoteInbox();
@@ -114,7 +120,8 @@ internal sealed class DovecotMirror(
         async Task<bool> AdoptAsync()
         {
             var parameters = await ParametersOfAsync(review, hasInbox: true, Attempts, stop);
-            return await WatchAsync(check.Gate.AdoptInboxAsync(review, parameters, stop), progress, stop) is 0 or RunAgain;
+            var sync = backups.RunAsync(() => check.Gate.AdoptInboxAsync(review, parameters, stop), stop);
+            return await WatchAsync(sync, progress, stop) is 0 or RunAgain;
         }
     }
 

@@ -3,14 +3,11 @@ using System.Text.Json.Nodes;
 namespace MailProxy.ForeignStores.Targets;
 
 /// <summary>A Dovecot that fetches a user's mail itself, as a mirror.</summary>
-/// <param name="isResumed">True if an earlier command may have left a <c>backup</c> running.</param>
 internal sealed class DovecotTarget(
-    Account source, Account target, Doveadm doveadm, MirrorCheck check, SieveTools tools, bool isResumed, TextWriter output, TimeProvider time)
-    : ICopyTarget
+    Account source, Account target, Doveadm doveadm, MirrorCheck check, RecordedBackups backups, SieveTools tools, TextWriter output,
+    TimeProvider time) : ICopyTarget
 {
-    private static readonly TimeSpan Strays = TimeSpan.FromSeconds(DovecotMirror.LockSeconds + 2);
-
-    private long? _firstPass;
+    private readonly ReadBack _readBack = new(source, target);
     private Mailbox? _sourceBeforePass;
 
     /// <summary>True if the old store is a Dovecot that speaks doveadm's own protocol. Otherwise the new one reads it by IMAP.</summary>
@@ -26,7 +23,7 @@ internal sealed class DovecotTarget(
 
     private DovecotFitness Fitness => field ??= new(source, target, doveadm, IsNative ? CopyWay.Dsync : CopyWay.Imapc);
 
-    private DovecotMirror Mirror => field ??= new(source, target, doveadm, check, Fitness, output, time);
+    private DovecotMirror Mirror => field ??= new(source, target, doveadm, check, backups, Fitness, output, time);
 
     public Task<string?> FindObstacleAsync(MoveRecord move, CancellationToken stop) => check.FindObstacleAsync(stop);
 
@@ -58,20 +55,19 @@ internal sealed class DovecotTarget(
 
     public async Task PassAsync(bool isLast, Action<CopyProgress> progress, CancellationToken stop)
     {
-        _firstPass ??= time.GetTimestamp();
         if (!isLast)
         {
             await Mirror.RunAsync(isLast, progress, stop);
 
             // Most messages are looked at now, and not while the user is on hold.
             var after = await check.PrepareAsync(followsPass: true, stop);
+            await _readBack.RunAsync(after.LiveMailbox, after.Present, after.Copy.Mailbox, after.Copy.Mail, stop);
             progress(new(after.Copy.Mail.Count, after.Copy.Mail.Sum(mail => mail.Message.Size)));
             IsCaughtUp = after.LiveMailbox.WithoutMark().Folders.All(
                 folder => folder.Messages is not [.., var newest] || FolderPlan.CopyOf(folder, after.Copy.Mailbox)?.UidNext > newest.Uid);
             return;
         }
 
-        await OutlastStraysAsync(_firstPass.Value, progress, stop);
         var review = await Mirror.RunAsync(isLast, progress, stop);
         _sourceBeforePass = IsNative ? review.LiveMailbox : null;
         await RemoveMarkAsync(review, stop);
@@ -91,14 +87,16 @@ internal sealed class DovecotTarget(
         }
 
         var mail = original.AllMail();
+        var copies = copy.AllMail();
         var difference = MailboxComparison.Compare(original, copy, withSizes: IsNative);
-        if (difference is null && await Matching.FindUnpairedAsync(source, mail, target, copy.AllMail(), stop) is [var other, ..])
+        if (difference is null && await Matching.FindUnpairedAsync(source, mail, target, copies, stop) is [var other, ..])
         {
             difference = MailboxComparison.OfContent(other);
         }
 
         if (difference is null)
         {
+            await _readBack.RunAsync(original, mail, copy, copies, stop);
             await CreateParentsAsync(copy, stop);
         }
 
@@ -165,22 +163,6 @@ internal sealed class DovecotTarget(
         return notes;
     }
 
-    // A backup of the earlier command may be waiting for the lock. After the route has changed, it would delete new mail.
-    private async Task OutlastStraysAsync(long firstPass, Action<CopyProgress> progress, CancellationToken stop)
-    {
-        if (!isResumed || time.GetElapsedTime(firstPass) >= Strays)
-        {
-            return;
-        }
-
-        await Mirror.RunAsync(isLast: true, progress, stop);
-        var rest = Strays - time.GetElapsedTime(firstPass);
-        if (rest > TimeSpan.Zero)
-        {
-            await Task.Delay(rest, time, stop);
-        }
-    }
-
     // The mark of an old copy stays until the last pass, in case this move fails.
     private async Task RemoveMarkAsync(Review review, CancellationToken stop)
     {
@@ -189,6 +171,8 @@ internal sealed class DovecotTarget(
         {
             throw new MoveException($"the folder {OldCopy.Mark} at {target.Node.Id} could not be deleted");
         }
+
+        await review.Copy.ForgetShortRecordAsync(stop);
     }
 
     // Otherwise mail programs would show folders that they cannot open.

@@ -7,6 +7,8 @@ namespace MailProxy.Moves.Ledger;
 /// <param name="patience">The longest time to wait until another command releases its lock on a move.</param>
 internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDisposable
 {
+    private const string BackupsRecorded = "backups-recorded";
+
     private readonly ConsulKeys _keys = consul.Keys;
     private readonly MoveCompany _company = new(consul);
 
@@ -31,8 +33,15 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
         ConsulKeys.IdProblem(id) is null && await consul.GetAsync(_keys.Move(id), cancellationToken) is { } pair ? Listing(pair) : null;
 
     /// <summary>Records how far the last copy went, for a command that resumes the move.</summary>
-    public Task WriteLastPassAsync(string id, string text, CancellationToken stop) =>
-        consul.RunAsync(() => consul.Client.Kv.PutAsync(_keys.LastPass(id), System.Text.Encoding.UTF8.GetBytes(text), stop), stop);
+    public Task WriteLastPassAsync(string id, string text, CancellationToken stop)
+    {
+        var value = System.Text.Encoding.UTF8.GetBytes($"{text}\n{BackupsRecorded}");
+        return consul.RunAsync(() => consul.Client.Kv.PutAsync(_keys.LastPass(id), value, stop), stop);
+    }
+
+    /// <summary>True if a version up to 1.1.0 has begun a pass of this move. It wrote no <see cref="BackupRecord"/>.</summary>
+    public async Task<bool> HasUnrecordedPassAsync(string id, CancellationToken stop) =>
+        await ReadLastPassAsync(id, stop) is { } text && text.Split('\n')[^1] != BackupsRecorded;
 
     public async Task<string?> ReadLastPassAsync(string id, CancellationToken stop) =>
         await consul.GetAsync(_keys.LastPass(id), stop) is { } pair ? System.Text.Encoding.UTF8.GetString(pair.Value ?? []) : null;

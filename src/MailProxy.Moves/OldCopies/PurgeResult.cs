@@ -6,7 +6,11 @@ namespace MailProxy.Moves.OldCopies;
 /// <param name="SetAside">The number of messages and scripts that were set aside.</param>
 /// <param name="Left">A sentence for each thing that stays in the old copy.</param>
 internal sealed record PurgeResult(
-    long Messages, long Octets, long Brought, long SetAside, IReadOnlyList<SetAsideFile> Files, IReadOnlyList<string> Left);
+    long Messages, long Octets, long Brought, long SetAside, IReadOnlyList<SetAsideFile> Files, IReadOnlyList<string> Left)
+{
+    /// <inheritdoc cref="ReleaseOrder.IsInboxSeparate"/>
+    public bool IsInboxSeparate { get; init; }
+}
 
 /// <param name="Added">The messages and scripts that the live mailbox has got.</param>
 /// <param name="Present">Those that it had already.</param>

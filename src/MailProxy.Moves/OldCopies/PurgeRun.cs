@@ -17,6 +17,13 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
         List<string> stores = from is null
             ? [.. context.Router.Stores.Select(store => store.Id).Where(id => id != live.Store.Id).Order(StringComparer.Ordinal)]
             : [context.RequireStore(from).Id];
+        if (!isDryRun && (from is null || from == live.Store.Id) && _purge.HasUnverified(user, live.Store.Id))
+        {
+            // The move that brought the user here could not verify what it had saved.
+            stores.Remove(live.Store.Id);
+            await TryAsync(user, live.Store.Id, () => _purge.ReleaseAsync(user, live.Store.Id, stop));
+        }
+
         foreach (var store in stores)
         {
             await TryAsync(user, store, () => PurgeAsync(user, store, _ => true, stop));
@@ -32,6 +39,7 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
     {
         await StartAsync(stop);
         var node = context.RequireStore(store);
+        await UnmergedServers.RequireNoneAsync(context, store, stop);
         var remarks = new List<string>();
         var users = file is null ? await ListAsync(node, remarks, stop) : [.. (await ListedUsers.ReadNamesAsync(file, stop)).Select(name => name.Name)];
         var latest = context.Time.GetUtcNow() - age;
@@ -41,6 +49,11 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
         var options = new ParallelOptions { MaxDegreeOfParallelism = parallel, CancellationToken = stop };
         await Parallel.ForEachAsync(users, options, async (name, cancel) =>
         {
+            if (context.Saved.Alarm is not null)
+            {
+                return;
+            }
+
             await TryAsync(name, store, async () =>
             {
                 var user = file is null ? name : (await context.FindUserAsync(name, cancel)).Name;
@@ -48,6 +61,11 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
             });
             report.Looked();
         });
+        if (context.Saved.Alarm is not null)
+        {
+            remarks.Add("The purge has stopped, because the stores may share files.");
+        }
+
         return report.End(remarks);
     }
 
@@ -103,22 +121,26 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
             throw new MoveException($"This name cannot be a key in Consul: {problem}.");
         }
 
-        if (StoreKinds.Of(store) != StoreKind.Reference)
-        {
-            var route = await FreshRoute.ReadAsync(context, user, stop);
-            var isArriving = route.Pin is { Move: not null } pin && pin.Moving == store.Id;
-            if (route.Store == store.Id || isArriving)
-            {
-                return;
-            }
-        }
-
-        if (await _purge.FindAsync(user, store.Id, stop) is not { } facts)
+        var route = await FreshRoute.FindAsync(context, user, stop);
+        var isArriving = route?.Pin is { Move: not null } pin && pin.Moving == store.Id;
+        if ((route?.Store == store.Id || isArriving) && StoreKinds.Of(store) != StoreKind.Reference)
         {
             return;
         }
 
-        if (isDue(facts))
+        var facts = await _purge.FindAsync(user, store.Id, stop);
+        if (facts is null && !_purge.HasUnverified(user, store.Id))
+        {
+            return;
+        }
+
+        if (await context.RereadAsync(user, stop) is null)
+        {
+            throw new MoveException(
+                $"The directory knows no user {user}, so this mail may be the only copy. See: mailproxy locate {ShellWord.Of(user)}");
+        }
+
+        if (facts is null || isDue(facts))
         {
             await PurgeAsync(user, store.Id, isDue, stop);
         }
@@ -144,7 +166,7 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
         }
         catch (MoveException exception)
         {
-            report.Failed(new(user, store, exception.Message));
+            report.Failed(new(user, store, exception.Message) { Cause = exception.Cause ?? MoveCauses.Other });
         }
     }
 }

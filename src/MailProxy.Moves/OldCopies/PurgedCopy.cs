@@ -9,7 +9,11 @@ public sealed record PurgedCopy(
     string Purged, string Store, long Messages, long Octets, long Brought, long SetAside, IReadOnlyList<string> Left) : MoveLine;
 
 /// <param name="Failed">The user whose old copy was not purged, or only in part.</param>
-public sealed record PurgeFailure(string Failed, string Store, string Reason) : MoveLine;
+public sealed record PurgeFailure(string Failed, string Store, string Reason) : MoveLine
+{
+    /// <summary>A code for the reason, such as <c>parted</c>.</summary>
+    public string? Cause { get; init; }
+}
 
 /// <param name="Looked">How many of the <paramref name="Users"/> the command is done with.</param>
 public sealed record PurgeProgress(int Looked, int Users, int Copies, long Octets) : MoveLine;

@@ -78,8 +78,20 @@ internal sealed class ReferenceCopies(MoveContext context, StoreNode store) : IS
             SetAside = new(context),
             RequireLock = order.IsDryRun ? null : order.RequireLock,
         };
-        var result = await copy.PurgeAsync(request, stop);
-        return new(result.Messages, result.Octets, 0, result.SetAside, result.Files, []);
+
+        // Another kind of server may use this store's Maildirs. Two reference stores cannot share files.
+        var mayShareFiles = context.CopiesAt(order.Copies.Live) is not ReferenceCopies;
+        var saved = mayShareFiles && !order.IsDryRun ? await SaveAsync(user, request.Live, stop) : null;
+        try
+        {
+            var result = await copy.PurgeAsync(request, stop);
+            return new(result.Messages, result.Octets, 0, result.SetAside, result.Files, []);
+        }
+        catch (MoveException refusal) when (saved is not null && refusal.Cause == MoveCauses.Parted)
+        {
+            await context.Saved.DiscardAsync(saved);
+            throw;
+        }
     }
 
     public Task RequireServesAsync(string user, CancellationToken stop) => ServingStateAsync(user, stop);
@@ -143,6 +155,36 @@ internal sealed class ReferenceCopies(MoveContext context, StoreNode store) : IS
 
     public Task NoteRestoredAsync(string name, CancellationToken stop) =>
         Clients.AskAsync(store, client => client.NoteRestoredAsync(name, stop));
+
+    // The store itself sets aside what the live mail lacks, and what is left of damaged messages.
+    private Task<SetAsideFile?> SaveAsync(string user, LiveMail live, CancellationToken stop)
+    {
+        var comparison = new CopyComparison([], live);
+        var contents = new SavedContents();
+        return context.Saved.SaveAsync(user, store.Id, ReadCommonAsync(stop), contents, stop);
+
+        async IAsyncEnumerable<MailItem> ReadCommonAsync([EnumeratorCancellation] CancellationToken cancel)
+        {
+            await foreach (var item in ReadAsync(user, cancel))
+            {
+                switch (item)
+                {
+                    case MailboxItem:
+                        yield return contents.Add(item);
+                        break;
+                    case MessageItem message when SavedContents.DigestOf(message) is var digest && comparison.Has(digest):
+                        yield return contents.Add(item, digest);
+                        break;
+                    case ScriptsItem scripts:
+                        var common = scripts.Scripts.Texts.RemoveRange(comparison.Missing(scripts.Scripts).Texts.Keys);
+                        yield return contents.Add(new ScriptsItem(user, new(common, "")));
+                        break;
+                    case ProblemItem problem:
+                        throw new MoveException($"{store.Id}: {PrintableText.Of(problem.Text)}");
+                }
+            }
+        }
+    }
 
     // One copy cannot be fenced and served at once. So a store that serves the user has another copy than the old one.
     private async Task<DeletionRequest> ProveAsync(PurgeOrder order, UserMoveState old, CancellationToken stop)

@@ -131,5 +131,8 @@ internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store,
 
     private MoveException Parted() => new(
         $"The old copy of {user} at {store.Id} has mail that the live mailbox lacks, and may never have had. "
-        + $"Bring it over with '{MergeCommand(user, store.Id)}', then repeat the command.");
+        + $"Bring it over with '{MergeCommand(user, store.Id)}', then repeat the command.")
+    {
+        Cause = MoveCauses.Parted,
+    };
 }

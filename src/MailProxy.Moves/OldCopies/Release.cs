@@ -54,14 +54,16 @@ internal sealed class Release(
         }
     }
 
-    // Sizes only choose what is read first. The second look also finds a message that the user has filed during the first.
+    // Sizes only choose what is read first. A second look finds a message that the user has filed during the first,
+    // and shows the loss of a disk that the first noticed only at the scripts.
     private async Task<LiveMail> ReadLiveAsync(List<SavedContents> all, CancellationToken stop)
     {
         var wanted = all.SelectMany(contents => contents.Sizes).Where(message => !_elsewhere.Contains(message.Key)).ToList();
         var store = context.CopiesAt(order.Live);
         var live = await store.ReadLiveAsync(order.User, wanted.Select(message => message.Value).ToHashSet(), stop);
         var comparison = new CopyComparison([], live);
-        if (wanted.TrueForAll(message => comparison.Has(message.Key)))
+        var scripts = all.SelectMany(contents => contents.Scripts).Except(_elsewhere);
+        if (wanted.TrueForAll(message => comparison.Has(message.Key)) && scripts.All(comparison.HasScript))
         {
             return live;
         }

@@ -17,7 +17,11 @@ internal sealed class UserPurge(MoveContext context, TextWriter notes)
         await using var lease = isDryRun ? null : await context.Moves.Locks.TakeAsync(user, context.Operator, notes, stop);
         var live = await FindLiveAsync(user, null, stop);
         var copies = live.With(context, store, null);
-        if (await FindAsync(user, store, stop) is not { } facts || !isDue(facts))
+        var facts = await FindAsync(user, store, stop);
+
+        // A killed purge may have deleted everything, and has then only its file to release.
+        var isWanted = facts is null ? !isDryRun && HasUnverified(user, store) : isDue(facts);
+        if (!isWanted)
         {
             return null;
         }
@@ -32,6 +36,20 @@ internal sealed class UserPurge(MoveContext context, TextWriter notes)
         var live = await FindLiveAsync(move.User, move.Id, stop);
         var copies = live.With(context, move.From, move.FromServer);
         return await PurgeAsync(new(copies, IsDryRun: false, cancel => RequireLockAsync(live, lease, cancel), notes), stop);
+    }
+
+    /// <summary>True if an earlier command has saved mail of this store, and has not released it.</summary>
+    public bool HasUnverified(string user, string store) => context.Saved.ListUnverified(user).Exists(file => file.Store == store);
+
+    /// <summary>Verifies and releases what a move has saved from this store. Deletes nothing there.</summary>
+    public async Task ReleaseAsync(string user, string store, CancellationToken stop)
+    {
+        if (HasUnverified(user, store))
+        {
+            await using var lease = await context.Moves.Locks.TakeAsync(user, context.Operator, notes, stop);
+            var live = await LiveMailbox.FindAsync(context, user, null, stop);
+            await context.Saved.ReleaseAsync(new(user, store, live.Store, notes), stop);
+        }
     }
 
     /// <inheritdoc cref="LiveMailbox.FindAsync"/>
@@ -57,6 +75,26 @@ internal sealed class UserPurge(MoveContext context, TextWriter notes)
         await context.Moves.Locks.RequireAsync(live.User, lease, stop);
     }
 
-    private Task<PurgeResult> PurgeAsync(PurgeOrder order, CancellationToken stop) =>
-        context.CopiesAt(order.Copies.Old).PurgeAsync(order, stop);
+    private async Task<PurgeResult> PurgeAsync(PurgeOrder order, CancellationToken stop)
+    {
+        var (user, old, live) = order.Copies;
+        await UnmergedServers.RequireNoneAsync(context, old.Id, stop);
+        try
+        {
+            var result = await context.CopiesAt(old).PurgeAsync(order, stop);
+            if (order.IsDryRun)
+            {
+                return result;
+            }
+
+            var release = new ReleaseOrder(user, old.Id, live, notes) { IsPurge = true, IsInboxSeparate = result.IsInboxSeparate };
+            var staying = await context.Saved.ReleaseAsync(release, stop);
+            var missed = staying.Where(file => file.Cause != SetAsideCauses.Verified).Sum(file => file.Messages + file.Scripts);
+            return result with { SetAside = result.SetAside + missed, Files = [.. result.Files, .. staying] };
+        }
+        catch (MoveException exception) when (!order.IsDryRun && exception.Cause != MoveCauses.SetAside && HasUnverified(user, old.Id))
+        {
+            throw new MoveException($"{exception.Message.TrimEnd('.')}. The old copy stays set aside until a purge has verified it", exception);
+        }
+    }
 }

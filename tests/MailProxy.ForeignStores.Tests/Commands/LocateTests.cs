@@ -46,8 +46,9 @@ public sealed class LocateTests
     public async Task A_user_who_has_deleted_all_mail_is_found_by_the_empty_mailbox(Kind kind)
     {
         await using var rig = await StartAsync(kind, kind);
+        rig.Old.Expunge(Alice, 1, "Work");
         await rig.DoAsync(Move);
-        Assert.True(rig.New.Expunge(Alice, 1) && rig.New.Expunge(Alice, 2) && rig.New.Expunge(Alice, 1, "Work"));
+        Assert.True(rig.New.Expunge(Alice, 1) && rig.New.Expunge(Alice, 2));
         await rig.DoAsync(Locate);
         await rig.PutAsync($"users/{Alice}", "old");
 

@@ -42,6 +42,7 @@ internal sealed class ImapServer(MemoryStore store) : LineServer(store)
         ["STATUS", var name, ['(', .. var items, ')']] => Status(name, items),
         ["SELECT", var name] => Select(name, isReadOnly: false),
         ["EXAMINE", var name] => Select(name, isReadOnly: true),
+        ["CREATE", _] when Store.RefusesNewFolders => "NO [NOPERM] Permission denied.",
         ["CREATE", var name] => Create(name),
         ["DELETE", var name] => Delete(name),
         ["RENAME", var name, var other] => Rename(name, other),
@@ -99,7 +100,7 @@ internal sealed class ImapServer(MemoryStore store) : LineServer(store)
             Tell($"LIST (\\Noselect) \"{Store.Separator}\" {NameOf(parent)}");
         }
 
-        foreach (var path in paths)
+        foreach (var path in paths.Except(Store.Unlisted))
         {
             var use = folders.GetValueOrDefault(path) is { Use: not SpecialUse.None } folder ? $"\\{folder.Use}" : "";
             Tell($"LIST ({use}) \"{Store.Separator}\" {NameOf(path)}");

@@ -31,6 +31,7 @@ internal sealed class MemoryDovecot : MemoryStore
         ["mailboxPath"] = ["user", "type", "mailbox"],
         ["mailboxStatus"] = ["user", "field", "totalSum", "mailboxMask"],
         ["mailboxUpdate"] = ["user", "mailbox", "minNextUid", "minHighestModseq", "uidValidity"],
+        ["processStatus"] = ["service"],
         ["purge"] = ["user"],
         ["user"] = ["userMask", "field"],
     };
@@ -73,6 +74,9 @@ internal sealed class MemoryDovecot : MemoryStore
 
     /// <summary>This many of the next backups find the user locked by another.</summary>
     public int LockedBackups { get; set; }
+
+    /// <summary>The processes of doveadm that hold a connection, besides the one that answers.</summary>
+    public List<int> HungPids { get; } = [];
 
     public override string Describe(HttpRequestMessage request, byte[] body) => $"doveadm {JsonNode.Parse(body)![0]![0]}";
 
@@ -151,6 +155,7 @@ internal sealed class MemoryDovecot : MemoryStore
             "mailboxStatus" when (bool?)given["totalSum"] == true && Texts(given["mailboxMask"]) is ["*", "INBOX*"] => Weigh(user),
             "mailboxStatus" when Texts(given["mailboxMask"]) is ["*", "INBOX*"] => Count(user, Texts(given["field"])),
             "mailboxUpdate" => Update(user, given),
+            "processStatus" => Rows(HungPids.Append((int)Network.NextNumber()).Select(pid => new { pid = $"{pid}", idle_start = "0" })),
             "purge" => Rows(),
             "user" when Texts(given["userMask"]) is ["*"] && Userdb.Length > 0 =>
                 new("doveadmResponse", JsonSerializer.SerializeToNode(new { userList = Userdb })),
@@ -277,7 +282,7 @@ internal sealed class MemoryDovecot : MemoryStore
         var paths = Disk.Users.SelectMany(user => user.Value.Folders.Keys.Select(folder => PathOf(user.Key, folder)));
         if (IsMaildir)
         {
-            paths = paths.Concat(Disk.Users.Keys.Where(user => Disk.Has(user, "INBOX")).Select(user => $"{PathOf(user, "INBOX")}/cur"));
+            paths = paths.Select(path => $"{path}/cur");
         }
 
         var names = paths.Where(path => path.StartsWith(parent, StringComparison.Ordinal)).Select(path => path[parent.Length..].Split('/')[0]);

@@ -63,6 +63,11 @@ internal class MemoryStore
 
     public bool IsOverQuota { get; set; }
 
+    public bool RefusesNewFolders { get; set; }
+
+    /// <summary>The folders that an ACL hides from LIST.</summary>
+    public HashSet<string> Unlisted { get; } = [];
+
     public char Separator { get; set; } = '/';
 
     /// <summary>Makes a POP3 id of UIDVALIDITY and UID.</summary>
