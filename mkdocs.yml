@@ -66,6 +66,7 @@ nav:
           - operations.md
           - moving-users.md
           - old-copies.md
+          - set-aside.md
           - pins.md
           - upgrades.md
       - Set up:

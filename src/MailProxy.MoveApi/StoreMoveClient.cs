@@ -163,6 +163,27 @@ public sealed class StoreMoveClient(HttpClient http)
     public Task<SetAsideFile> NoteRestoredAsync(string name, CancellationToken stop) =>
         SendAsync<SetAsideFile>(HttpMethod.Put, $"{SetAside}/{Uri.EscapeDataString(name)}/restored", null, stop);
 
+    /// <summary>Returns false if the file was gone already.</summary>
+    public async Task<bool> DeleteSetAsideAsync(string name, CancellationToken stop)
+    {
+        using var response = await AwaitAsync(http.DeleteAsync($"{SetAside}/{Uri.EscapeDataString(name)}", stop), stop);
+        if (response.IsSuccessStatusCode)
+        {
+            return true;
+        }
+
+        var refusal = await AwaitAsync(ReadRefusalAsync(response, stop), stop);
+        if (refusal is { Code: null, Status: HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed })
+        {
+            throw new StoreMoveException(
+                response.StatusCode,
+                "This store is an older version, which cannot delete set-aside files on request. "
+                + "Upgrade it, or delete the file and its .json on the store's machine.");
+        }
+
+        return refusal.Code == RefusalCodes.Gone ? false : throw refusal;
+    }
+
     /// <summary>Reads the live mail or the old copy, and then what only a staged copy has.</summary>
     public IAsyncEnumerable<MailItem> ReadMailAsync(string user, CancellationToken stop) => ReadItemsAsync(Path(user, "/mail"), stop);
 

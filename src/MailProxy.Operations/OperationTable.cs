@@ -188,11 +188,15 @@ internal static class OperationTable
             Effect.Changes, OldCopyOperations.PurgeStoreAsync,
             Purge("/stores/{store}/purge", "Delete the old copies at a store.", "parallel") with { Needs = ["older-than"] })),
         Operation.Of<SetAsideRequest, SetAsideAnswer>(
-            "set-aside", "List the mail that moves and purges have set aside, or bring it back.", Effect.Looks, OldCopyOperations.ListAsync,
+            "set-aside", "List the mail that moves and purges have set aside, bring it back, or delete it.", Effect.Looks, OldCopyOperations.ListAsync,
             new ApiRoute("GET", "/set-aside", "List the files with mail that moves and purges have set aside.", "user")),
         Moving(Interruption.Stops, Operation.Of<RestoreSetAsideRequest, Ended>(
             "set-aside restore", "Bring a user's set-aside mail back into the live mailbox, without doubles. The files stay.", Effect.Changes,
             OldCopyOperations.RestoreAsync, Merge("/users/{user}/set-aside/restore", "Bring a user's set-aside mail back.", "file"))),
+        Operation.Of<DeleteSetAsideRequest, DeletedSetAside>(
+            "set-aside delete", "Delete set-aside files for good, on this machine and at the reference stores: by user, by age, or one file.",
+            Effect.Changes, DeleteSetAsideOperation.DeleteAsync,
+            new ApiRoute("POST", "/set-aside/delete", "Delete set-aside files for good.", "user", "older-than", "file", "force", "dry-run")),
 
         Operation.Of<ServersRequest, ServersAnswer>(
             "servers", "List the servers of stores that share their mailboxes, or take one out of use.", Effect.Looks, ServerOperations.ListAsync,

@@ -6,6 +6,12 @@ namespace MailProxy.Moves.OldCopies;
 /// <param name="IsElsewhere">True if only Consul names the file, so that this command cannot read it.</param>
 internal sealed record FoundFile(SetAsideFile File, ReferenceCopies? Keeper, bool IsElsewhere)
 {
+    /// <summary>True for each form in which <c>mailproxy set-aside</c> shows this file.</summary>
+    public bool IsNamed(string text) => text == File.Name || text == File.Path || text == $"{File.Machine}:{File.Path}";
+
+    /// <param name="age">Zero fits each file, also one from a store whose clock is ahead.</param>
+    public bool IsOlderThan(TimeSpan age, DateTimeOffset now) => age == TimeSpan.Zero || now - File.Time >= age;
+
     /// <summary>If reading fails, the last item says why, so that the mail before it and in other files is still restored.</summary>
     public async IAsyncEnumerable<MailItem> ReadAsync([EnumeratorCancellation] CancellationToken stop)
     {

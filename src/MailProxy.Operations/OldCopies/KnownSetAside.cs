@@ -1,4 +1,5 @@
 using MailProxy.MoveApi;
+using MailProxy.Moves.Ledger;
 using MailProxy.Moves.OldCopies;
 
 namespace MailProxy.Operations.OldCopies;
@@ -13,25 +14,60 @@ internal sealed class KnownSetAside
     private volatile Memory? _last;
 
     /// <summary>Leaves out the files of stores that do not answer, for those are problems of their own.</summary>
-    public async Task<IReadOnlyList<SetAsideFile>> ReadAsync(OperationCall call, CancellationToken stop)
+    public async Task<SetAsideState> ReadAsync(OperationCall call, CancellationToken stop)
     {
         if (call.Cluster.Proxies.Consul is not { } consul)
         {
-            return [];
+            return SetAsideState.None;
         }
 
         if (_last is { } last && call.Cluster.Time.GetElapsedTime(last.ReadAt) < FreshForEachStore * last.Stores)
         {
-            return last.Files;
+            return last.State;
         }
 
         await using var context = call.Cluster.OpenMoves(call.Operator);
         var stores = (await consul.StoresAsync(stop)).Select(store => store.Node).OfType<StoreNode>().ToList();
-        var search = await SetAsideSearch.RunAsync(context, stores.Where(store => store.State != StoreState.Offline), Patience, stop);
-        var files = search.Files.Select(found => found.File).ToList();
-        _last = new(files, stores.Count, call.Cluster.Time.GetTimestamp());
-        return files;
+        async Task<List<SetAsideFile>> ListAsync()
+        {
+            var asked = stores.Where(store => store.State != StoreState.Offline);
+            return [.. (await SetAsideSearch.RunAsync(context, asked, Patience, stop)).Files.Select(found => found.File)];
+        }
+
+        var files = await ListAsync();
+        var abandoned = await FindAbandonedAsync(call, context, files, stop);
+        if (abandoned.Count > 0)
+        {
+            // A command may have released its file and ended since the files were listed.
+            files = await ListAsync();
+            var unverified = files.Where(IsUnverified).Select(file => file.Name).ToHashSet();
+            abandoned.RemoveAll(one => !unverified.Contains(one.File.Name));
+        }
+
+        var state = new SetAsideState(files, abandoned);
+        _last = new(state, stores.Count, call.Cluster.Time.GetTimestamp());
+        return state;
     }
 
-    private sealed record Memory(IReadOnlyList<SetAsideFile> Files, int Stores, long ReadAt);
+    private static bool IsUnverified(SetAsideFile file) => file.NeedsDecision && file.Cause == SetAsideCauses.Unverified;
+
+    private static async Task<List<AbandonedFile>> FindAbandonedAsync(
+        OperationCall call, MoveContext context, List<SetAsideFile> files, CancellationToken stop)
+    {
+        if (!files.Exists(IsUnverified))
+        {
+            return [];
+        }
+
+        var moves = (await context.Moves.ListAsync(stop)).ToLookup(listing => listing.Move.User);
+        var isLocked = await new LockedMail(call.Cluster.Settings.Consul, context.Time).ReadAsync(stop);
+        return
+        [
+            .. from file in files.Where(IsUnverified)
+               where !isLocked(file.User) && !moves[file.User].Any(move => move.IsDriven)
+               select new AbandonedFile(file, moves.Contains(file.User)),
+        ];
+    }
+
+    private sealed record Memory(SetAsideState State, int Stores, long ReadAt);
 }

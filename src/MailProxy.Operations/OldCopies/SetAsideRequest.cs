@@ -16,16 +16,19 @@ public sealed record SetAsideAnswer(IReadOnlyList<SetAsideFile> Files, IReadOnly
 
     internal override string ToText()
     {
-        var table = new TextTable("USER", "STORE", "SET ASIDE", "MESSAGES", "SCRIPTS", "SIZE", "ENDS", "RESTORED", "FILE");
+        var table = new TextTable("USER", "STORE", "SET ASIDE", "MESSAGES", "SCRIPTS", "SIZE", "CAUSE", "RESTORED", "FILE");
         foreach (var file in Files)
         {
             table.Add(
                 file.User, file.Store, Day(file.Time), $"{file.Messages}", $"{file.Scripts}", BulkMoveReport.Size(file.Octets),
-                Day(file.Ends) ?? "never", Day(file.Restored), $"{file.Machine}:{file.Path}");
+                CauseOf(file), Day(file.Restored), $"{file.Machine}:{file.Path}");
         }
 
         return string.Join('\n', [Files.Count == 0 ? "No set-aside mail was found." : table.ToString(), .. NotAsked.Select(ControlCharacters.Escape)]);
     }
+
+    // Only a store of version 1.1.0 still deletes files by itself.
+    private static string CauseOf(SetAsideFile file) => file.Ends is null ? file.Cause : $"{file.Cause}, expires {Day(file.Ends)}";
 
     private static string? Day(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 }

@@ -161,7 +161,17 @@ internal static class ProblemKinds
 
     public static ProblemKind MailSetAside { get; } = new(
         "mail_set_aside", Warning, "Mail is set aside until you decide", "Its users may miss it.",
-        "See 'mailproxy set-aside'. Run 'mailproxy set-aside restore USER', or delete the file.");
+        "See 'mailproxy set-aside'. Run 'mailproxy set-aside restore USER', or 'mailproxy set-aside delete USER --force'.");
+
+    public static ProblemKind SetAsideUnverified { get; } = new(
+        "set_aside_unverified", Warning, "A purge or a move has stopped before it checked the live mailbox",
+        "Its users may miss mail, which is in the files.",
+        "Run the named command on the file's machine. If nobody needs the mail: mailproxy set-aside delete USER --force");
+
+    public static ProblemKind MailboxesEmptied { get; } = new(
+        "mailboxes_emptied", Warning, "Many users who left {0} have lost all mail that they had there",
+        "If their new store has lost a disk, they miss that mail.",
+        "See 'mailproxy set-aside'. Run 'mailproxy set-aside restore USER', or 'mailproxy set-aside delete USER --force'.");
 
     public static ProblemKind HeavySender { get; } = new(
         "heavy_sender", Critical, "{0} sends to many strangers", "If the account is stolen, other sites will soon refuse everybody's mail.",

@@ -31,13 +31,13 @@ internal static class ProblemList
 
     public static StatusAnswer Of(
         IReadOnlyList<NodeAnswer<NodeFindings>> answers, IReadOnlyList<JobListing> jobs, IReadOnlyDictionary<string, StoreRoom> rooms, DateTimeOffset now,
-        IReadOnlyList<SetAsideFile>? setAside = null, LastSearch? search = null, IReadOnlyList<Finding>? differences = null)
+        LastSearch? search = null, IReadOnlyList<Finding>? others = null)
     {
         var nodes = WithoutFalseDeaths([.. answers.Where(answer => answer.Value is not null).Select(WithoutOwnConsul)]);
         var seen = nodes.SelectMany(node => Isolate(node, nodes).Select(finding => (Finding: finding, Node: (string?)node.Node)))
             .Concat(OfSilence(answers).Concat(OfLostConsul(answers)).Concat(OfSenders(nodes)).Concat(JobFindings.Of(jobs, now))
                 .Concat(OfRooms(rooms)).Select(finding => (finding, (string?)null)))
-            .Concat(OfSetAside(setAside ?? []).Concat(search?.Findings ?? []).Concat(differences ?? []).Select(finding => (finding, (string?)null)))
+            .Concat((search?.Findings ?? []).Concat(others ?? []).Select(finding => (finding, (string?)null)))
             .ToLookup(one => (one.Item1.Kind, one.Item1.Subject));
         bool IsExplained(string kind, string subject) => Causes[kind].Any(cause => seen.Contains((cause.Name, subject)));
 
@@ -110,17 +110,6 @@ internal static class ProblemList
             ? SendersAnswer.Add(nodes.SelectMany(node => node.Senders)).Where(sender => sender.Recipients >= alarm && !sender.IsLocked)
                 .Select(sender => HeavySender.At(sender.User, $"{sender.Recipients} recipients in other domains within an hour, last from {sender.Client}", sender.Since))
             : [];
-
-    private static IEnumerable<Finding> OfSetAside(IReadOnlyList<SetAsideFile> files)
-    {
-        var waiting = files.Where(file => file.NeedsDecision).ToList();
-        if (waiting.Count > 0)
-        {
-            var named = string.Join(", ", waiting.Take(MostNames).Select(file => $"{file.User} in {file.Machine}:{file.Path}"));
-            var more = waiting.Count > MostNames ? $", and {waiting.Count - MostNames} more files" : "";
-            yield return MailSetAside.At("", named + more, waiting.Min(file => file.Time));
-        }
-    }
 
     private static IEnumerable<Finding> OfRooms(IReadOnlyDictionary<string, StoreRoom> rooms) =>
         from room in rooms

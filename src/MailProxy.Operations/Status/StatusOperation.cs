@@ -20,11 +20,15 @@ internal static class StatusOperation
         var search = LastSearch.ReadAsync(call.Cluster, limit.Token);
         await Task.WhenAll(jobs, rooms, setAside, search).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var answers = await asking;
-        var differences = await CompareAsync(call, answers);
+        var others = await CompareAsync(call, answers);
+        if (setAside.IsCompletedSuccessfully)
+        {
+            others.AddRange(SetAsideFindings.Of(await setAside));
+        }
+
         return ProblemList.Of(
             answers, jobs.IsCompletedSuccessfully ? await jobs : [], rooms.IsCompletedSuccessfully ? await rooms : new Dictionary<string, StoreRoom>(),
-            call.Cluster.Time.GetUtcNow(), setAside.IsCompletedSuccessfully ? await setAside : [], search.IsCompletedSuccessfully ? await search : null,
-            differences);
+            call.Cluster.Time.GetUtcNow(), search.IsCompletedSuccessfully ? await search : null, others);
     }
 
     private static async Task<List<Finding>> CompareAsync(OperationCall call, IReadOnlyList<NodeAnswer<NodeFindings>> answers)

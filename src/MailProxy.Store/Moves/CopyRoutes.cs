@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace MailProxy.Store.Moves;
 
-/// <summary>Hands out old, staged and set-aside mail. <see cref="MoveRoutes"/> has checked the caller's certificate.</summary>
+/// <summary>Hands out old, staged and set-aside mail, and deletes set-aside files. <see cref="MoveRoutes"/> has checked the caller's certificate.</summary>
 internal sealed class CopyRoutes(StoreMoves moves)
 {
     private const int PageUsers = 1_000;
@@ -52,11 +52,15 @@ internal sealed class CopyRoutes(StoreMoves moves)
         return Results.Json(FileOf(context) ?? file, MoveJson.Default.SetAsideFile);
     }
 
+    public IResult DeleteSetAside(HttpContext context) => Parts.MovedAside.Delete(NameOf(context)) ? Results.NoContent() : Gone();
+
     // The client reads as fast as another server takes the mail.
     private static void AllowPauses(HttpContext context) => context.Features.Get<IHttpMinResponseDataRateFeature>()?.MinDataRate = null;
 
     private static IResult Gone() => MoveRoutes.Problem(404, "Gone", "There is no such file. List them with mailproxy set-aside.");
 
+    private static string NameOf(HttpContext context) => context.Request.RouteValues["name"] as string ?? "";
+
     // The name is looked up, and never used as a path.
-    private SetAsideFile? FileOf(HttpContext context) => Parts.MovedAside.Find(context.Request.RouteValues["name"] as string ?? "");
+    private SetAsideFile? FileOf(HttpContext context) => Parts.MovedAside.Find(NameOf(context));
 }

@@ -68,6 +68,7 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         routes.MapGet("/moves/left-behind", Guard(OnDisk((context, _) => copies.ListLeftBehind(context)), isOfUser: false));
         routes.MapGet("/moves/set-aside", Guard(OnDisk((_, _) => copies.ListSetAside()), isOfUser: false));
         routes.MapGet("/moves/set-aside/{name}", Guard(OnDisk((context, _) => copies.ReadSetAside(context)), isOfUser: false));
+        routes.MapDelete("/moves/set-aside/{name}", Guard(OnDisk((context, _) => copies.DeleteSetAside(context)), isOfUser: false));
         routes.MapPut("/moves/set-aside/{name}/restored", Guard(OnDisk((context, _) => copies.NoteRestored(context)), isOfUser: false));
     }
 

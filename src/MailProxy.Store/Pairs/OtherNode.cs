@@ -62,7 +62,7 @@ internal sealed class OtherNode : IAsyncDisposable
     {
         using var wire = await OwnThread.RunAsync(() => _partner.Network.Connect(host, port));
         await using var abort = stop.Register(wire.Dispose);
-        wire.SendHello(Own);
+        wire.SendHello(Own with { TakesDeletions = true });
         wire.StartHeartbeat(() => true);
         var hello = await OwnThread.RunAsync(wire.ReadHello);
         if (hello.State != NodeState.Serving || hello.Data.LastTerm == _undecidedIn)
@@ -88,7 +88,7 @@ internal sealed class OtherNode : IAsyncDisposable
             }
 
             _tell($"This node is the standby of {hello.Name}", LogLevel.Information);
-            var follower = new StandbyFollower(copy, wire);
+            var follower = new StandbyFollower(_parts, copy, wire);
             await OwnThread.RunAsync(follower.Run);
             return new(hello, FollowedUntil: follower.IsCaughtUp ? TimeProvider.System.GetTimestamp() : null);
         }

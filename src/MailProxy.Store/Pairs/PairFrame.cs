@@ -61,6 +61,9 @@ internal enum PairFrame : byte
 
     /// <summary>Like File, for such a file.</summary>
     MovedFile,
+
+    /// <summary>The name of such a file, which the standby deletes. Only for a node with <see cref="PairHello.TakesDeletions"/>.</summary>
+    MovedDeleted,
 }
 
 internal enum OfferAnswer : byte

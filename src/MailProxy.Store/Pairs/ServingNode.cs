@@ -15,6 +15,7 @@ public sealed class ServingNode : IAsyncDisposable
     private readonly PairPartner? _partner;
     private readonly Socket? _listener;
     private readonly StandbyFeed _feed;
+    private readonly StandbyDeletions _deletions;
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SemaphoreSlim _oneStandby = new(1);
@@ -32,8 +33,10 @@ public sealed class ServingNode : IAsyncDisposable
     internal ServingNode(StoreEngine engine, ulong term, PairPartner? partner, Socket? listener)
     {
         (Engine, Term, _partner, _listener, _feed) = (engine, term, partner, listener, new(engine.Parts.Time));
+        _deletions = new(engine.Parts.SetAside.Moves);
         if (partner is not null)
         {
+            engine.Parts.MovedAside.BeforeDelete = _deletions.Add;
             Trouble = NoStandby;
             engine.Parts.Committer.Watch(_feed);
             _running = Task.WhenAll(Task.Run(AcceptAsync), Task.Run(CheckAsync));
@@ -154,7 +157,7 @@ public sealed class ServingNode : IAsyncDisposable
                 return false;
             }
 
-            if (!(isAdmitted = new StandbyAdmission(Engine.Parts, wire, standby.Name).Run()))
+            if (!(isAdmitted = new StandbyAdmission(Engine.Parts, wire, standby, _deletions).Run()))
             {
                 Trouble = "The other node has mail that this one lacks: an operator must choose.";
                 Logger.LogError("{Reason}", WaitingNode.Undecided(standby.Name, _partner.Name));

@@ -1,8 +1,10 @@
 namespace MailProxy.Store.Pairs;
 
 /// <summary>The serving node's side of what comes before a catch-up. It answers <see cref="StandbyJoin"/>.</summary>
-internal sealed class StandbyAdmission(StoreParts parts, PairWire wire, string standby)
+internal sealed class StandbyAdmission(StoreParts parts, PairWire wire, PairHello standby, StandbyDeletions deletions)
 {
+    private readonly List<string> _offered = [];
+
     private SetAside Aside => parts.SetAside;
 
     public static byte[] DigestOf(byte[] value) => SHA256.HashData(value)[..16];
@@ -27,17 +29,22 @@ internal sealed class StandbyAdmission(StoreParts parts, PairWire wire, string s
                 case PairFrame.File:
                     parts.Logger.LogError(
                         "The standby {Standby} had changes that this node lacks. They are set aside in {File}. Run mailproxy store repair to put them back",
-                        standby, Aside.Write(Path.Combine(Aside.Folder, ReadName()), Receive));
+                        standby.Name, Aside.Write(Path.Combine(Aside.Folder, ReadName()), Receive));
                     break;
                 case PairFrame.MovedOffer:
-                    var wish = File.Exists(Path.Combine(Aside.Moves, ReadName())) ? OfferAnswer.Waiting : OfferAnswer.Wanted;
-                    wire.Send(PairFrame.Offer, writer => writer.Write((ulong)wish));
+                    AnswerMovedOffer(ReadName());
                     break;
                 case PairFrame.MovedFile:
                     parts.MovedAside.Receive(ReadName(), Receive);
                     break;
                 case PairFrame.Ready:
-                    return wire.ReadNumber() == 1;
+                    if (wire.ReadNumber() != 1)
+                    {
+                        return false;
+                    }
+
+                    deletions.Attach(standby.TakesDeletions ? wire : null, _offered);
+                    return true;
                 default:
                     throw new IOException("The standby has sent an unknown frame.");
             }
@@ -47,6 +54,13 @@ internal sealed class StandbyAdmission(StoreParts parts, PairWire wire, string s
     private string ReadName() =>
         Encoding.UTF8.GetString(wire.ReadOctets()) is [not '.', ..] and var name && name == Path.GetFileName(name) && !name.Any(char.IsControl)
         ? name : throw new IOException("The standby has sent a file name that is not valid.");
+
+    private void AnswerMovedOffer(string name)
+    {
+        _offered.Add(name);
+        var isKnown = File.Exists(Path.Combine(Aside.Moves, name)) || deletions.Contains(name);
+        wire.Send(PairFrame.Offer, writer => writer.Write((ulong)(isKnown ? OfferAnswer.Waiting : OfferAnswer.Wanted)));
+    }
 
     private void Receive(Stream file)
     {

@@ -3,7 +3,7 @@ using MailProxy.Store.Engine.Copies;
 namespace MailProxy.Store.Pairs;
 
 /// <summary>The standby's side of one connection: writes what the serving node sends, and acknowledges the data when they are durable.</summary>
-internal sealed class StandbyFollower(StoreCopy copy, PairWire wire)
+internal sealed class StandbyFollower(StoreParts parts, StoreCopy copy, PairWire wire)
 {
     private readonly List<NewLink> _links = [];
 
@@ -42,6 +42,9 @@ internal sealed class StandbyFollower(StoreCopy copy, PairWire wire)
             case PairFrame.Copy:
                 _links.Add(new(wire.ReadNumber(), null, wire.ReadNumber()));
                 return;
+            case PairFrame.MovedDeleted:
+                DeleteMovedFile(Encoding.UTF8.GetString(wire.ReadOctets()));
+                return;
             case PairFrame.Group:
                 var number = wire.ReadNumber();
                 Answer(copy.Apply(_links, wire.ReadOctets()), PairFrame.Written, number);
@@ -64,6 +67,19 @@ internal sealed class StandbyFollower(StoreCopy copy, PairWire wire)
         }
 
         ForgetLinks();
+    }
+
+    // A file that stays is no reason to leave the store without a standby. The next catch-up tries again.
+    private void DeleteMovedFile(string name)
+    {
+        try
+        {
+            parts.MovedAside.Delete(name);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            parts.Logger.LogWarning("This standby could not delete its copy of a set-aside file: {Problem}", error.Message);
+        }
     }
 
     private void Answer(List<ulong> wanted, PairFrame kind, ulong number)

@@ -10,7 +10,7 @@ internal static class ProblemGuide
         ("jobs", [JobStuck, JobFailed]),
         ("mail", [HeavySender, RelayFails, RelayFailsSome, RelaySlow, MilterFails, MilterSkipped, MilterSlow]),
         ("failures", [DirectoryDown, DirectoryFailsSome, DirectorySlow, RegularUsersRefused, NoRoute]),
-        ("users", [DirectoryLostUsers, DirectoryWarns, UsersRefused, MailMisplaced, MailSetAside]),
+        ("users", [DirectoryLostUsers, DirectoryWarns, UsersRefused, MailMisplaced, MailSetAside, SetAsideUnverified, MailboxesEmptied]),
         ("maps", [RoutesLost, ConsulRewound, RoutingWarns, ManyPins, UsersHeld]),
     ];
 

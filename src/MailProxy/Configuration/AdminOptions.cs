@@ -53,6 +53,13 @@ public sealed class AdminOptions
     public string SetAsideFolder { get; set; } = "";
 
     /// <summary>
+    /// Age at which this node deletes set-aside files, on its machine and at all reference stores, such as 30.00:00:00. Doubtful files stay. It needs
+    /// an admin API. 0: files stay until 'mailproxy set-aside delete'.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:00", "36600.00:00:00")]
+    public TimeSpan SetAsideKeep { get; set; }
+
+    /// <summary>
     /// How long it may take until one store sees what another has written to the same disk, as with NFS. A move waits so long if it must rule out that two
     /// stores share their files.
     /// </summary>
@@ -135,6 +142,7 @@ public sealed class AdminOptions
             OperatorsFile.Length == 0 || TokenFile.Length > 0,
             $"{path}:TokenFile: name a file with a token. Without it, a client needs none of the tokens in OperatorsFile.");
         Check(LocateEvery == TimeSpan.Zero || IsOn, $"{path}:LocateEvery: only a node with an admin API searches. Set {path}:Port.");
+        Check(SetAsideKeep == TimeSpan.Zero || IsOn, $"{path}:SetAsideKeep: only a node with an admin API deletes files. Set {path}:Port.");
         Check(ClientAuthorities is null || Certificate is not null,
             $"{path}:Certificate: client certificates are only used with TLS, so the admin API needs a certificate of its own.");
         if (TokenFile.Length > 0 && AdminTokenFile.Problem(TokenFile) is { } problem)

@@ -125,8 +125,8 @@ public sealed class ApiExampleTests(SampleServer server) : IClassFixture<SampleS
     {
         var path = Regex.Replace(route.Path, @"\{(\w+)\}", placeholder => Parameters[placeholder.Groups[1].Value]);
 
-        // These two routes need any one of their options.
-        var needed = route.Path is "/trace" or "/mail" ? route.Options.Take(1) : route.Needs;
+        // These routes need any one of their options.
+        var needed = route.Path is "/trace" or "/mail" or "/set-aside/delete" ? route.Options.Take(1) : route.Needs;
         var query = string.Join('&', needed.Select(name => $"{name}={Parameters[name]}"));
         return $"{route.Method} {OperatorApi.Root}{path}?{query}".TrimEnd('?');
     }

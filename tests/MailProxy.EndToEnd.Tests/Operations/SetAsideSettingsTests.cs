@@ -17,6 +17,17 @@ public sealed class SetAsideSettingsTests
         Assert.Equal(expected, ClusterConfiguration.SetAsideFolderOf(config, file));
     }
 
+    [Fact]
+    public void The_schedule_is_off_by_default_and_refused_on_a_node_that_would_not_run_it()
+    {
+        var options = new AdminOptions();
+        Assert.Equal(TimeSpan.Zero, options.SetAsideKeep);
+
+        options.SetAsideKeep = TimeSpan.FromDays(30);
+
+        Assert.StartsWith("Admin:SetAsideKeep", Assert.Single(options.Validate("Admin")));
+    }
+
     [Theory]
     [InlineData("stores purge old --older-than 7d", true)]
     [InlineData("stores purge old", false)]
@@ -26,6 +37,13 @@ public sealed class SetAsideSettingsTests
     [InlineData("set-aside ann", true)]
     [InlineData("set-aside restore ann", true)]
     [InlineData("set-aside restore", false)]
+    [InlineData("set-aside delete", false)]
+    [InlineData("set-aside delete --force --dry-run", false)]
+    [InlineData("set-aside delete ann", true)]
+    [InlineData("set-aside delete --file a.tar", true)]
+    [InlineData("set-aside delete --older-than 30d", true)]
+    [InlineData("set-aside delete ann --older-than 30", false)]
+    [InlineData("set-aside delete  --older-than 30d", false)]
     [InlineData("user move ann old --discard", true)]
     [InlineData("user move ann --discard", false)]
     [InlineData("user move ann old --discard --dry-run", false)]

@@ -1,8 +1,5 @@
-using MailProxy.Moves.OldCopies;
 using MailProxy.Operations.OldCopies;
-using MailProxy.Operations.Status;
 using MailProxy.Testing;
-using Microsoft.Extensions.Logging.Abstractions;
 using static MailProxy.ForeignStores.Tests.Commands.RigCommands;
 using static MailProxy.ForeignStores.Tests.MoveRig;
 
@@ -65,9 +62,9 @@ public sealed class SetAsideCommandTests
     public async Task A_silent_store_and_a_damaged_file_are_named_and_do_not_stop_the_rest()
     {
         await using var rig = await StartAsync(Kind.Mdbox, Kind.Reference);
-        var damaged = await WriteAsync(rig, "x");
+        var damaged = await rig.SetAsideAsync("x");
         await File.WriteAllTextAsync(damaged.Path, "no tar", Stop);
-        await WriteAsync(rig, "y");
+        await rig.SetAsideAsync("y");
         rig.New.IsDown = true;
 
         var output = await rig.FailAsync(Restore);
@@ -85,7 +82,7 @@ public sealed class SetAsideCommandTests
         await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
         await using var context = rig.Open();
         using var folder = new TempDirectory();
-        var file = await WriteAsync(rig, "x");
+        var file = await rig.SetAsideAsync("x");
         var copy = Path.Combine(folder.Path, file.Name);
         File.Move(file.Path, copy);
         await context.Routes.SetAside.WriteAsync(file with { Machine = "other", Path = copy }, Stop);
@@ -107,10 +104,10 @@ public sealed class SetAsideCommandTests
     public async Task A_purge_deletes_no_file_but_the_hints_of_those_that_are_gone()
     {
         await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
-        var deleted = await WriteAsync(rig, "x", SetAsideCauses.Deleted);
-        File.Delete((await WriteAsync(rig, "y")).Path);
+        var deleted = await rig.SetAsideAsync("x", SetAsideCauses.Deleted);
+        File.Delete((await rig.SetAsideAsync("y")).Path);
         Assert.Null(await ProblemAsync(rig));
-        var staying = await WriteAsync(rig, "z");
+        var staying = await rig.SetAsideAsync("z");
         rig.Clock.Leap(TimeSpan.FromDays(400));
 
         await rig.DoAsync(new PurgeUserRequest { User = Alice });
@@ -119,18 +116,14 @@ public sealed class SetAsideCommandTests
         Assert.EndsWith(staying.Name, Assert.Single(await rig.ExportAsync(Hints)).Key);
     }
 
-    private static async Task<string?> ProblemAsync(MoveRig rig) =>
-        (await rig.AskAsync(new StatusRequest())).Problems.SingleOrDefault(problem => problem.Kind == "mail_set_aside")?.Detail;
-
-    private static async Task<SetAsideFile> WriteAsync(MoveRig rig, string body, string cause = SetAsideCauses.Unexplained)
+    [Fact]
+    public async Task The_list_shows_the_cause()
     {
-        await using var context = rig.Open();
-        using var content = new MemoryStream(Encoding.UTF8.GetBytes(MemoryStore.ContentOf(body)));
-        MailItem[] items =
-        [
-            new MailboxItem(Alice, "INBOX", default, 1, 2),
-            new MessageItem(1, default, [], rig.Clock.GetUtcNow()) { Content = content },
-        ];
-        return (await new LocalSetAside(context).WriteAsync(Alice, "new", cause, items.ToAsyncEnumerable(), Stop))!;
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        await rig.SetAsideAsync("x", SetAsideCauses.Emptied);
+
+        Assert.Matches("(?s)CAUSE.* emptied ", (await rig.AskAsync(new SetAsideRequest())).ToText());
     }
+
+    private static async Task<string?> ProblemAsync(MoveRig rig) => (await rig.ProblemAsync("mail_set_aside"))?.Detail;
 }

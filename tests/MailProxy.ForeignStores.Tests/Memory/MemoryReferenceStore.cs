@@ -37,6 +37,9 @@ internal sealed class MemoryReferenceStore : MemoryStore
     /// <summary>True for a store up to commit e2ebe377, which has fewer routes, and deletes without a gate.</summary>
     public bool IsOlder { get; set; }
 
+    /// <summary>False for version 1.1.0, which has only other methods at that path.</summary>
+    public bool DeletesSetAside { get; set; } = true;
+
     public IEnumerable<StoredFile> SetAside => Disk.Users.Values.SelectMany(user => user.SetAside).OrderBy(one => one.File.Time);
 
     /// <summary>If not null, the answer to each new pull.</summary>
@@ -111,6 +114,11 @@ internal sealed class MemoryReferenceStore : MemoryStore
         if (request.RequestUri is not { Scheme: "https", Port: HttpPort })
         {
             return base.Answer(request, body);
+        }
+
+        if (!DeletesSetAside && Describe(request, body) == "DELETE set-aside")
+        {
+            return new(HttpStatusCode.MethodNotAllowed);
         }
 
         object answer;
@@ -200,6 +208,7 @@ internal sealed class MemoryReferenceStore : MemoryStore
             ("GET", ["left-behind"]) => new StoreUserPage(Id, [.. LeftBehind(query["after"])], true, 0),
             ("GET", ["set-aside"]) => SetAside.Select(one => one.File).ToArray(),
             ("GET", ["set-aside", var name]) => FileOf(name).Tar,
+            ("DELETE", ["set-aside", var name]) => Delete(FileOf(name)),
             ("PUT", ["set-aside", var name, "restored"]) => NoteRestored(FileOf(name)),
             ("GET", ["users", var user, "copies"]) => Gate.Describe(user),
             ("GET", ["holdings"]) => ListHoldings(query["after"]),
@@ -234,6 +243,13 @@ internal sealed class MemoryReferenceStore : MemoryStore
         var file = stored.File with { Restored = Network.Time.GetUtcNow() };
         Disk[file.User] = Disk[file.User] with { SetAside = Disk[file.User].SetAside.Replace(stored, stored with { File = file }) };
         return file;
+    }
+
+    private SetAsideFile Delete(StoredFile stored)
+    {
+        var user = stored.File.User;
+        Disk[user] = Disk[user] with { SetAside = Disk[user].SetAside.Remove(stored) };
+        return stored.File;
     }
 
     private long? OldOctets() => IsOlder ? null : Disk.Users.Keys.Sum(user => Gate.Describe(user).Old?.Octets);

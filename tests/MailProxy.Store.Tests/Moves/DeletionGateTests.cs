@@ -164,6 +164,22 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
         }
 
         [Fact]
+        public async Task A_set_aside_file_is_deleted_by_its_name_alone()
+        {
+            await MoveAsync(Source, Target);
+            var file = Assert.Single((await Source.Client.PurgeLeftBehindAsync(Alice, Move, Stop)).SetAside!);
+            Assert.False(await Source.Client.DeleteSetAsideAsync($"../moves/{file.Name}", Stop));
+            Assert.False(await Source.Client.DeleteSetAsideAsync("*.tar", Stop));
+            Assert.NotNull(Source.Store.Engine.Examine());
+
+            Assert.True(await Source.Client.DeleteSetAsideAsync(file.Name, Stop));
+
+            Assert.Empty(Directory.GetFiles(Source.Store.Engine.Parts.SetAside.Moves));
+            Assert.Null(Source.Store.Engine.Examine());
+            Assert.False(await Source.Client.DeleteSetAsideAsync(file.Name, Stop));
+        }
+
+        [Fact]
         public async Task Nothing_is_deleted_if_mail_cannot_be_set_aside()
         {
             await MoveAsync(Source, Target);

@@ -83,6 +83,47 @@ public sealed class PairTests
         Assert.Empty(engine.Parts.SetAside.Waiting());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_deleted_set_aside_file_also_goes_at_the_standby(bool isStandbyAway)
+    {
+        await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
+        await using var second = new PairNode(PairRole.Second, EngineKind.Heap, _book).Start();
+        var old = (await first.StoreAsync()).Engine.Parts;
+        await Eventually.TrueAsync(() => _book.Record!.Standby is not null);
+        var (going, staying) = (await SetAsideAsync(old), await SetAsideAsync(old));
+        await first.StopAsync();
+        var serving = (await second.StoreAsync()).Engine.Parts;
+        first.Start();
+        await Eventually.TrueAsync(() => serving.MovedAside.List().Count == 2 && _book.Record!.Standby is not null);
+        if (isStandbyAway)
+        {
+            await first.StopAsync();
+        }
+
+        Assert.True(serving.MovedAside.Delete(going.Name));
+        if (isStandbyAway)
+        {
+            first.Start();
+        }
+
+        await Eventually.TrueAsync(() => Directory.GetFiles(old.SetAside.Moves).Length == 2);
+        Assert.True(File.Exists(staying.Path));
+        Assert.Equal(staying.Name, Assert.Single(serving.MovedAside.List()).Name);
+
+        static async Task<MoveApi.SetAsideFile> SetAsideAsync(StoreParts parts)
+        {
+            using var content = new MemoryStream("Subject: a\r\n\r\na\r\n"u8.ToArray());
+            MoveApi.MailItem[] items =
+            [
+                new MoveApi.MailboxItem(Alice, "INBOX", default, 1, 2),
+                new MoveApi.MessageItem(1, default, [], DateTimeOffset.UnixEpoch) { Content = content },
+            ];
+            return (await parts.MovedAside.WriteAsync(Alice, "pair", MoveApi.SetAsideCauses.Deleted, items.ToAsyncEnumerable(), Stop))!;
+        }
+    }
+
     [Fact]
     public async Task Without_its_standby_a_node_answers_only_when_the_book_knows_it()
     {

@@ -8,6 +8,9 @@ internal sealed class MovedAside(DataFolder data)
     private DateTime? _examined;
     private StoreWarning? _warning;
 
+    /// <summary>Gets the name of a file before it is deleted.</summary>
+    public Action<string>? BeforeDelete { get; set; }
+
     public IReadOnlyList<SetAsideFile> List() => _folder.List();
 
     public SetAsideFile? Find(string name) => List().FirstOrDefault(file => file.Name == name);
@@ -42,6 +45,23 @@ internal sealed class MovedAside(DataFolder data)
         ForgetWarning();
     }
 
+    /// <summary>Returns false if there is no such file. The name is looked up, and never used as a path.</summary>
+    public bool Delete(string name)
+    {
+        // Find would read all descriptions for each of the thousands of files that one command may delete.
+        var paths = Directory.Exists(_folder.Folder) ? Directory.EnumerateFiles(_folder.Folder, "*.tar") : [];
+        if (!paths.Any(path => Path.GetFileName(path) == name))
+        {
+            return false;
+        }
+
+        BeforeDelete?.Invoke(name);
+        _folder.Delete(new("", "", default, null) { Name = name });
+        data.Logger.LogInformation("The set-aside file {File} is deleted", name);
+        ForgetWarning();
+        return true;
+    }
+
     /// <summary>Returns a warning while files wait for an operator. Reads them only after the folder has changed.</summary>
     public StoreWarning? Examine()
     {
@@ -50,7 +70,8 @@ internal sealed class MovedAside(DataFolder data)
             var changed = Directory.GetLastWriteTimeUtc(_folder.Folder);
             if (changed != _examined)
             {
-                _warning = WarningOf([.. List().Where(file => file.NeedsDecision)]);
+                // An unverified file may belong to a running command, which only 'status' can know.
+                _warning = WarningOf([.. List().Where(file => file.NeedsDecision && file.Cause != SetAsideCauses.Unverified)]);
                 _examined = changed;
             }
 

@@ -41,13 +41,14 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
         return result.Task;
     }
 
-    /// <summary>Begins to take up dead nodes' jobs, to delete ended set-aside files, to search for mail, and to offer the cluster's metrics.</summary>
+    /// <summary>Begins to take up dead nodes' jobs, to delete old set-aside files, to search for mail, and to offer the cluster's metrics.</summary>
     public void Start(ILogger logger)
     {
         _rooms = new(() => Open(TextWriter.Null), time);
         _problems = new(() => Open(TextWriter.Null), time, _finish.Token);
         _running[Task.Run(() => new JobWatch(() => Open(TextWriter.Null), logger, time).RunAsync(_finish.Token))] = true;
-        _running[Task.Run(() => new Operations.OldCopies.SetAsideWatch(Open, logger, time).RunAsync(_finish.Token))] = true;
+        var setAside = new Operations.OldCopies.SetAsideWatch(Open, () => running().Admin.SetAsideKeep, logger, time);
+        _running[Task.Run(() => setAside.RunAsync(_finish.Token))] = true;
         var searches = new Operations.Locating.SearchWatch(Open, () => (running().Admin.LocateEvery, running().Admin.LocateRate), logger, time);
         _running[Task.Run(() => searches.RunAsync(_finish.Token))] = true;
     }
