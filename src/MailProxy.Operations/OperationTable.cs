@@ -113,6 +113,10 @@ internal static class OperationTable
             Effect.Changes, OldCopyOperations.EraseAsync,
             new ApiRoute("POST", "/users/{user}/erase", "Set a closed account's mail aside, and delete it.")
             { Needs = ["confirm"], Returns = [typeof(EraseEnd)], Reports = [typeof(MoveProblem)] })),
+        Operation.Of<ClearBackupRequest, ClearedBackups>(
+            "user clear-backup", "Clear the record of a 'doveadm backup' that a move has left behind, if that backup has ended.",
+            Effect.Changes, ClearBackupOperation.ClearAsync,
+            new ApiRoute("POST", "/users/{user}/clear-backup", "Clear the record of a doveadm backup that has ended.", "restarted")),
         Operation.Of<HoldUserRequest, HoldAnswer>(
             "user hold", "Let a user's new logins and mail wait until 'user release', for work on the mailbox. Open sessions go on.",
             Effect.Changes, UserOperations.SetHoldAsync,

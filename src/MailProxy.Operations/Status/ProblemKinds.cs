@@ -173,6 +173,14 @@ internal static class ProblemKinds
         "If their new store has lost a disk, they miss that mail.",
         "See 'mailproxy set-aside'. Run 'mailproxy set-aside restore USER', or 'mailproxy set-aside delete USER --force'.");
 
+    public static ProblemKind StrayBackup { get; } = new(
+        "stray_backup", Warning, "A doveadm backup of {0} may still run",
+        "If you route {0} to that store by hand, the backup deletes new mail there.", "Run: mailproxy user clear-backup {0}");
+
+    public static ProblemKind StrayBackupsUnknown { get; } = new(
+        "stray_backups_unknown", Warning, "The records of doveadm backups cannot be read",
+        "A backup that a move has left behind would not be named here.", "Correct what is named here. Until then, change no route by hand.");
+
     public static ProblemKind HeavySender { get; } = new(
         "heavy_sender", Critical, "{0} sends to many strangers", "If the account is stolen, other sites will soon refuse everybody's mail.",
         "Look at 'mailproxy mail --from {0}'. To stop it: mailproxy user lock {0}");

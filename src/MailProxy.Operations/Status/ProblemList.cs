@@ -27,6 +27,7 @@ internal static class ProblemList
         (DirectoryDown, [DirectoryFailsSome, DirectorySlow]),
         (DirectoryLostUsers, [RegularUsersRefused]),
         (RelayFails, [RelayFailsSome]),
+        (ConsulDown, [StrayBackupsUnknown]),
     }.SelectMany(row => row.Effects, (row, effect) => (row.Cause, effect.Name)).ToLookup(one => one.Name, one => one.Cause);
 
     public static StatusAnswer Of(

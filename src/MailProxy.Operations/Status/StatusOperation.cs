@@ -18,9 +18,11 @@ internal static class StatusOperation
         var (jobs, rooms) = (JobsAsync(call.Cluster, limit.Token), RoomsAsync(call.Cluster, limit.Token));
         var setAside = call.Cluster.SetAside.ReadAsync(call, limit.Token);
         var search = LastSearch.ReadAsync(call.Cluster, limit.Token);
-        await Task.WhenAll(jobs, rooms, setAside, search).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var backups = BackupFindings.ReadAsync(call, limit.Token);
+        await Task.WhenAll(jobs, rooms, setAside, search, backups).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var answers = await asking;
         var others = await CompareAsync(call, answers);
+        others.AddRange(await backups);
         if (setAside.IsCompletedSuccessfully)
         {
             others.AddRange(SetAsideFindings.Of(await setAside));

@@ -1,3 +1,4 @@
+using MailProxy.Operations.OldCopies;
 using static MailProxy.Operations.Status.ProblemKinds;
 
 namespace MailProxy.WebConsole.Parts;
@@ -7,7 +8,7 @@ internal static class ProblemGuide
 {
     private static readonly (string Page, ProblemKind[] Kinds)[] Pages =
     [
-        ("jobs", [JobStuck, JobFailed]),
+        ("jobs", [JobStuck, JobFailed, StrayBackup, StrayBackupsUnknown]),
         ("mail", [HeavySender, RelayFails, RelayFailsSome, RelaySlow, MilterFails, MilterSkipped, MilterSlow]),
         ("failures", [DirectoryDown, DirectoryFailsSome, DirectorySlow, RegularUsersRefused, NoRoute]),
         ("users", [DirectoryLostUsers, DirectoryWarns, UsersRefused, MailMisplaced, MailSetAside, SetAsideUnverified, MailboxesEmptied]),
@@ -58,6 +59,9 @@ internal static class ProblemGuide
                 $"Stop job {name}", "Moves that have begun are finished or undone. Users who have moved stay at their new store.",
                 new StopJobRequest { Job = name }),
             _ when kind == JobFailed => new($"Give up job {name}", "Its users stay where they are now.", new StopJobRequest { Job = name }),
+            _ when kind == StrayBackup => new(
+                $"Check the backup of {name}", "Dovecot is asked for its processes. The record is cleared only if the backup has ended.",
+                new ClearBackupRequest { User = name }),
             _ when kind == HeavySender => new($"Lock {name}", Questions.Locking, new LockUserRequest { User = name, Reason = "sends to many strangers" }),
             _ when kind == DirectoryLostUsers => new(
                 "Let their mail bounce", "Do this only if these accounts are closed. Their waiting mail goes back to its senders, and is not sent again.",
