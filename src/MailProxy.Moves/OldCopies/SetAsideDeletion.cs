@@ -98,11 +98,3 @@ internal sealed class SetAsideDeletion(MoveContext context, LockedMail lockedMai
 /// <param name="Reason">One of <see cref="KeptReasons"/>.</param>
 /// <param name="Text">The same for people, with what to do.</param>
 public sealed record KeptFile(SetAsideFile File, string Reason, string Text);
-
-public static class KeptReasons
-{
-    public const string Elsewhere = "elsewhere";
-    public const string Doubtful = "doubtful";
-    public const string InUse = "in-use";
-    public const string Failed = "failed";
-}

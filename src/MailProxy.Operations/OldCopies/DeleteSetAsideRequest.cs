@@ -1,7 +1,3 @@
-using MailProxy.MoveApi;
-using MailProxy.Moves.Bulk;
-using MailProxy.Moves.OldCopies;
-
 namespace MailProxy.Operations.OldCopies;
 
 /// <summary>A file is selected if it fits all of <see cref="User"/>, <see cref="OlderThan"/> and <see cref="File"/> that are given.</summary>
@@ -38,37 +34,5 @@ public sealed record DeleteSetAsideRequest : Request<DeletedSetAside>
         }
 
         return (User ?? OlderThan ?? File) is null ? "Say which files to delete: give USER, --older-than AGE or --file NAME." : null;
-    }
-}
-
-/// <param name="Done">True if each selected file is deleted, and each place has answered.</param>
-/// <param name="Deleted">In a dry run, the files that would be deleted.</param>
-/// <param name="NotAsked">A sentence for each place whose files may be missing.</param>
-public sealed record DeletedSetAside(
-    bool Done, bool DryRun, IReadOnlyList<SetAsideFile> Deleted, IReadOnlyList<KeptFile> Kept, IReadOnlyList<string> NotAsked)
-    : Answer
-{
-    /// <summary>The same command with --force, if that would delete more.</summary>
-    internal string? Forced { get; init; }
-
-    internal override bool IsGood => Done;
-
-    internal override string ToText()
-    {
-        var (files, size) = (Deleted.Count, BulkMoveReport.Size(Deleted.Sum(file => file.Octets)));
-        var verb = DryRun ? "would be deleted" : "were deleted";
-        List<string> lines =
-        [
-            $"{files} set-aside files with {Deleted.Sum(file => file.Messages)} messages ({size}) {verb}.",
-            .. Deleted.Select(file => $"  {file.Machine}:{file.Path} ({file.Cause})"),
-            .. Kept.Select(kept => $"  not deleted: {kept.File.Machine}:{kept.File.Path}: {kept.Text}"),
-            .. NotAsked,
-        ];
-        if (Forced is not null)
-        {
-            lines.Add($"If nobody needs that mail, run: {Forced}");
-        }
-
-        return string.Join('\n', lines.Select(ControlCharacters.Escape));
     }
 }

@@ -1,34 +1,7 @@
-using MailProxy.MoveApi;
-using MailProxy.Moves.Bulk;
-
 namespace MailProxy.Operations.OldCopies;
 
 public sealed record SetAsideRequest : Request<SetAsideAnswer>
 {
     [Argument("USER", "Only the files of this user.")]
     public string? User { get; init; }
-}
-
-/// <param name="NotAsked">A sentence for each place whose files may be missing.</param>
-public sealed record SetAsideAnswer(IReadOnlyList<SetAsideFile> Files, IReadOnlyList<string> NotAsked) : Answer
-{
-    internal override bool IsGood => NotAsked.Count == 0;
-
-    internal override string ToText()
-    {
-        var table = new TextTable("USER", "STORE", "SET ASIDE", "MESSAGES", "SCRIPTS", "SIZE", "CAUSE", "RESTORED", "FILE");
-        foreach (var file in Files)
-        {
-            table.Add(
-                file.User, file.Store, Day(file.Time), $"{file.Messages}", $"{file.Scripts}", BulkMoveReport.Size(file.Octets),
-                CauseOf(file), Day(file.Restored), $"{file.Machine}:{file.Path}");
-        }
-
-        return string.Join('\n', [Files.Count == 0 ? "No set-aside mail was found." : table.ToString(), .. NotAsked.Select(ControlCharacters.Escape)]);
-    }
-
-    // Only a store of version 1.1.0 still deletes files by itself.
-    private static string CauseOf(SetAsideFile file) => file.Ends is null ? file.Cause : $"{file.Cause}, expires {Day(file.Ends)}";
-
-    private static string? Day(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 }

@@ -2,12 +2,12 @@ using MailProxy.MoveApi;
 
 namespace MailProxy.Operations.OldCopies;
 
-/// <summary>An unverified set-aside file of a user on whom no command works.</summary>
-/// <param name="IsMoving">True if the user has an interrupted move.</param>
-internal sealed record AbandonedFile(SetAsideFile File, bool IsMoving);
-
 /// <summary>The set-aside files as <c>status</c> needs them.</summary>
 internal sealed record SetAsideState(IReadOnlyList<SetAsideFile> Files, IReadOnlyList<AbandonedFile> Abandoned)
 {
     public static SetAsideState None { get; } = new([], []);
 }
+
+/// <summary>An unverified set-aside file of a user on whom no command works.</summary>
+/// <param name="IsMoving">True if the user has an interrupted move.</param>
+internal sealed record AbandonedFile(SetAsideFile File, bool IsMoving);
