@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MailProxy.Moves.Ledger;
 using MailProxy.Proxy;
 
@@ -57,6 +58,16 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
     {
         await (_imap?.EndAsync() ?? ValueTask.CompletedTask);
         await (_sieve?.EndAsync() ?? ValueTask.CompletedTask);
+    }
+
+    /// <summary>Ends all sessions of the user, if the store has doveadm. Dovecot calls it an error if there are none.</summary>
+    public async Task KickAsync(CancellationToken stop)
+    {
+        if (doveadm is not null)
+        {
+            await EndSessionsAsync();
+            await doveadm.RunAsync("kick", new() { ["mask"] = new JsonArray(name) }, stop);
+        }
     }
 
     public Task<T> ByImapAsync<T>(Func<ImapSession, Task<T>> work, CancellationToken stop)

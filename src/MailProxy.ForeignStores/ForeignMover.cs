@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MailProxy.ForeignStores.Targets;
 
 namespace MailProxy.ForeignStores;
@@ -105,11 +104,10 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
     public async Task HoldSourceAsync(MoveRecord move, TimeSpan lease, CancellationToken cancellationToken)
     {
         var (source, _) = await SidesAsync(move, cancellationToken);
-        if (!_hasKicked && source.Doveadm is { } doveadm)
+        if (!_hasKicked)
         {
-            // This ends sessions that did not come through a proxy. Dovecot calls it an error if there are none.
-            await source.EndSessionsAsync();
-            await doveadm.RunAsync("kick", new() { ["mask"] = new JsonArray(source.Name) }, cancellationToken);
+            // This ends sessions that did not come through a proxy.
+            await source.KickAsync(cancellationToken);
             _hasKicked = true;
         }
     }

@@ -171,6 +171,23 @@ public sealed class SaveAndVerifyTests
         Assert.Equal([(2, SetAsideCauses.Deleted)], await FilesAsync(rig));
     }
 
+    [Theory]
+    [InlineData(Kind.Mdbox)]
+    [InlineData(Kind.Reference)]
+    public async Task Mail_and_folders_that_the_user_deletes_on_the_way_to_a_reference_store_are_ordinary(Kind from)
+    {
+        await using var rig = await StartAsync(from, Kind.Reference);
+        rig.AtStep("confirming", () =>
+        {
+            rig.Old.Expunge(Alice, 1);
+            rig.Old.Disk.Delete(Alice, "Work");
+        });
+
+        await rig.DoAsync(Move);
+
+        Assert.Equal([(2, SetAsideCauses.Deleted)], await FilesAsync(rig));
+    }
+
     [Fact]
     public async Task A_mailbox_whose_folders_have_all_lost_their_mail_is_doubted()
     {

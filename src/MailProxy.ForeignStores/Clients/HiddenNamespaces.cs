@@ -10,12 +10,16 @@ internal sealed class HiddenNamespaces(Doveadm doveadm, DovecotFiles files, stri
 {
     // No folder has this name. Its path shows where the user's folders lie.
     private const string Unused = "MailProxy-unused";
+
+    // For mbox, doveadm tells the path of a folder's index, which lies in this directory beside the file.
+    private const string MboxIndexes = "/.imap/";
     private const int FoldersAtOnce = 200;
 
     private readonly Dictionary<string, bool> _isOutside = new() { ["INBOX"] = false };
     private readonly HashSet<string> _apart = [];
     private readonly HashSet<string> _paths = [];
     private string? _root;
+    private bool _isMbox;
     private List<string[]>? _unlisted;
 
     /// <summary>True for a folder of the user's own that <see cref="FindAsync"/> has seen outside the mail directory.</summary>
@@ -70,17 +74,21 @@ internal sealed class HiddenNamespaces(Doveadm doveadm, DovecotFiles files, stri
     /// <summary>Makes the next listing look at the disk again.</summary>
     public void ForgetUnlisted() => _unlisted = null;
 
-    // For mbox, doveadm tells the path of the index, which lies in a folder .imap beside the file.
     private static string? PathOf(DoveadmAnswer answer) => answer.Rows is JsonArray and [{ } row] && $"{row["path"]}" is ['/', ..] path
-        ? path.Replace("/.imap/", "/", StringComparison.Ordinal)
+        ? path.Replace(MboxIndexes, "/", StringComparison.Ordinal)
         : null;
 
-    private string? RootOf(DoveadmAnswer answer) => _root = PathOf(answer)?.Split(Unused)[0];
+    private string? RootOf(DoveadmAnswer answer)
+    {
+        _isMbox = answer.Rows is JsonArray and [{ } row] && $"{row["path"]}".Contains(MboxIndexes, StringComparison.Ordinal);
+        _root = PathOf(answer)?.Split(Unused)[0];
+        return _root;
+    }
 
     private async Task<List<string[]>> FindOnDiskAsync(string prefix, bool withInbox, CancellationToken stop)
     {
         var root = _root ?? RootOf((await doveadm.RunAsync([Question(prefix + Unused)], stop))[0]);
-        if (root is null)
+        if (root is null || _isMbox)
         {
             return [];
         }

@@ -65,7 +65,8 @@ internal sealed partial class UnlistedFolders(DovecotFiles files, string root, I
             return [];
         }
 
-        var children = names.Except(MailDirectories).Select(name => $"{path}/{name}");
+        // Dovecot deletes a Maildir by way of a name with two dots.
+        var children = names.Except(MailDirectories).Where(name => name is not ['.', '.', ..]).Select(name => $"{path}/{name}");
         return children.Where(child => child.StartsWith(root, StringComparison.Ordinal) && !_known.Contains(child));
     }
 
@@ -76,7 +77,7 @@ internal sealed partial class UnlistedFolders(DovecotFiles files, string root, I
         {
             var answers = await files.RunEachAsync("fsIterDirs", [.. some.Select(path => new JsonObject { ["path"] = $"{path}/" })], stop);
 
-            // An mbox is a file, which cannot be listed.
+            // A directory that the user may not list has nothing that a backup could delete.
             var names = answers.Select(answer => (answer.Rows as JsonArray ?? []).Select(row => $"{row?["path"]}").ToList());
             listings.AddRange(some.Zip(names));
         }

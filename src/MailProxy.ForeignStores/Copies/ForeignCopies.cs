@@ -63,8 +63,10 @@ internal sealed class ForeignCopies(ForeignStoreAccess access, MoveContext conte
         }
 
         // Only a Dovecot knows this item. With mdbox, it keeps expunged mail until somebody runs doveadm purge.
-        return await account.ByImapAsync(
-            async session => (await session.Imap.RunAsync("STATUS INBOX (X-GUID)", stop)).Status != "OK", stop);
+        var isDovecot = false;
+        void Take(ImapData[] data) => isDovecot = data is [_, var items] && items.ItemOf("X-GUID") is not null;
+        await account.ByImapAsync(session => session.Imap.RunAsync("STATUS INBOX (X-GUID)", "STATUS", Take, stop), stop);
+        return !isDovecot;
     }
 
     public async Task<MergeResult?> MergeAsync(
@@ -81,7 +83,10 @@ internal sealed class ForeignCopies(ForeignStoreAccess access, MoveContext conte
             return;
         }
 
-        var copy = await OldCopy.ReadAsync(await access.FindAccountAsync(context, store, user, stop), stop);
+        // The session of a purge that has stalled may still deliver a command that deletes.
+        var account = await access.FindAccountAsync(context, store, user, stop);
+        await account.KickAsync(stop);
+        var copy = await OldCopy.ReadAsync(account, stop);
         await copy.UnmarkAsync(stop);
         report.Say($"The mailbox at {store.Id} is no longer marked as an old copy.");
     }

@@ -110,7 +110,7 @@ internal sealed class DovecotMirror(
             return isUnused && await AdoptAsync();
         }
 
-        if (!isUnused && !await check.Gate.TryResetInboxAsync(review, stop))
+        if (!isUnused && !await backups.RunAsync(() => check.Gate.TryResetInboxAsync(review, stop), stop))
         {
             return false;
         }

@@ -144,6 +144,8 @@ internal sealed class MirrorCheck
     // A pass deletes whole folders whose ids do not fit, so all that this run has not copied is saved first.
     private async Task<Review> SaveAndReviewAsync(CancellationToken stop)
     {
+        // The session of a purge that has stalled may still deliver a command that deletes.
+        await _target.KickAsync(stop);
         var copy = await OldCopy.ReadAsync(_target, stop);
         if (copy.Mailbox.Closed is [var closed, ..])
         {

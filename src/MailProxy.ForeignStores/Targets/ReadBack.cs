@@ -16,7 +16,10 @@ internal sealed class ReadBack(Account source, Account target)
     public async Task RunAsync(Mailbox original, List<Mail> originals, Mailbox copy, List<Mail> copies, CancellationToken stop)
     {
         var fresh = copies.FindAll(mail => mail.Uid >= _checked.Of(mail.Folder));
-        var sample = Matching.InPlace(Choose(fresh), original, originals).Where(pair => pair.Other is not null).ToList();
+
+        // The comparison itself reads all messages that no GUID pairs.
+        var sample = Matching.InPlace(Choose(fresh), original, originals)
+            .Where(pair => pair.Mail.Message.Guid != 0 && pair.Mail.Message.Guid == pair.Other?.Message.Guid).ToList();
         await Task.WhenAll(
             target.DigestAsync(sample.Select(pair => pair.Mail), stop), source.DigestAsync(sample.Select(pair => pair.Other!), stop));
         foreach (var (mail, other) in sample)

@@ -1,12 +1,12 @@
 namespace MailProxy.ForeignStores.Targets;
 
-/// <summary>Runs the backups of one run of one move, each under a record of <see cref="StrayBackups"/>.</summary>
+/// <summary>Runs what doveadm deletes in one run of one move, each request under a record of <see cref="StrayBackups"/>.</summary>
 internal sealed class RecordedBackups(StrayBackups strays, MoveRecord move, StoreNode server)
 {
     private bool _isUnanswered;
 
     /// <exception cref="MoveException">No answer came, or an earlier backup of this run may still be running.</exception>
-    public async Task<DoveadmAnswer> RunAsync(Func<Task<DoveadmAnswer>> backup, CancellationToken stop)
+    public async Task<T> RunAsync<T>(Func<Task<T>> backup, CancellationToken stop)
     {
         // The route changes only after a pass that has succeeded, so no later check is needed.
         if (_isUnanswered)

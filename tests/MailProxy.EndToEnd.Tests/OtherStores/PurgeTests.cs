@@ -70,7 +70,7 @@ public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster
     }
 
     [Fact]
-    public async Task A_dovecot_with_lazy_expunge_takes_a_user_back_and_the_purge_names_what_it_keeps()
+    public async Task A_dovecot_with_lazy_expunge_takes_a_user_back_and_a_purge_leaves_nothing_in_its_folder()
     {
         var lazy = await stores.DovecotAsync("lazy", Mdbox, more: "mail_plugins = lazy_expunge\nplugin {\nlazy_expunge = EXPUNGED\n}\n");
         var away = await stores.DovecotAsync("patient", Mdbox);
@@ -80,7 +80,10 @@ public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster
 
         await stores.MoveAsync(user, lazy);
 
-        Assert.Contains("keeps deleted mail there", await stores.MoveAsync(user, away, "--purge"), StringComparison.Ordinal);
+        await stores.MoveAsync(user, away, "--purge");
+
+        Assert.Equal("", (await stores.DoveadmAsync(lazy, "search", "-u", user, "all")).Trim());
+        await stores.RunAsync(0, "locate", user);
         Assert.Equal(["one"], await stores.Cluster.IdsAsync(user));
     }
 

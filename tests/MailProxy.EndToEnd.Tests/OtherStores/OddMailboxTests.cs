@@ -1,0 +1,77 @@
+using MailProxy.Testing;
+using Xunit;
+using static MailProxy.EndToEnd.Tests.OtherStores.MixedCluster;
+
+namespace MailProxy.EndToEnd.Tests.OtherStores;
+
+/// <summary>Mailboxes at a real Dovecot that show less, or more, than they have.</summary>
+[Trait(Tier.Name, Tier.Servers)]
+public sealed class OddMailboxTests(MixedCluster stores) : IClassFixture<MixedCluster>
+{
+    [Fact]
+    public async Task A_merge_goes_past_a_live_message_at_which_dovecot_hangs_up()
+    {
+        var (from, to) = (await stores.DovecotAsync("mdbox", Mdbox), await stores.DovecotAsync("maildir"));
+        var user = await stores.TakeUserAsync(from);
+        await stores.SaveAsync(from, user, "one");
+        await stores.SaveAsync(from, user, "two");
+        await stores.MoveAsync(user, to);
+        var files = System.IO.Directory.GetFiles(await PathAsync(to, user, "INBOX"), "*,S=*", SearchOption.AllDirectories);
+        File.SetUnixFileMode(files.Single(file => File.ReadAllText(file).Contains("<one@", StringComparison.Ordinal)), UnixFileMode.None);
+
+        Assert.Contains($"--from {from} --all", await stores.RunAsync(1, "user", "purge", user, "--from", from), StringComparison.Ordinal);
+        var merged = await stores.RunAsync(0, "user", "merge", user, "--from", from, "--all");
+
+        Assert.Contains("1 messages and scripts were added", merged, StringComparison.Ordinal);
+        await stores.RunAsync(0, "user", "purge", user, "--from", from);
+    }
+
+    [Theory]
+    [InlineData("acl-maildir", Maildir)]
+    [InlineData("acl-mdbox", Mdbox)]
+    public async Task A_folder_that_an_acl_hides_is_saved_before_a_move_back_deletes_it(string id, string location)
+    {
+        var home = await stores.DovecotAsync(id, location, more: "mail_plugins = acl\nplugin {\nacl = vfile\n}\n");
+        var away = await stores.DovecotAsync("mdbox", Mdbox);
+        var user = await stores.TakeUserAsync(home);
+        await stores.DoveadmAsync(home, "mailbox", "create", "-u", user, "Hold");
+        await stores.SaveAsync(home, user, "one");
+        await stores.SaveAsync(home, user, "retained", "Hold");
+        await stores.MoveAsync(user, away);
+        await stores.DoveadmAsync(away, "mailbox", "delete", "-u", user, "Hold");
+        await stores.DoveadmAsync(home, "acl", "set", "-u", user, "Hold", "owner", "read", "write", "expunge", "delete");
+        Assert.DoesNotContain("Hold", await stores.DoveadmAsync(home, "mailbox", "list", "-u", user), StringComparison.Ordinal);
+
+        Assert.Contains("1 messages and 0 scripts", await stores.MoveAsync(user, home), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_folder_of_mbox_below_plain_directories_moves()
+    {
+        var from = await stores.DovecotAsync("mbox", "mbox:~/mail:INBOX=~/inbox");
+        var to = await stores.DovecotAsync("mdbox", Mdbox);
+        var user = await stores.TakeUserAsync(from);
+        await stores.DoveadmAsync(from, "mailbox", "create", "-u", user, "Lists/2020/debian");
+        await stores.SaveAsync(from, user, "one", "Lists/2020/debian");
+
+        await stores.MoveAsync(user, to);
+
+        var status = await stores.DoveadmAsync(to, "mailbox", "status", "-u", user, "messages", "Lists/2020/debian");
+        Assert.Contains("messages=1", status, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_file_that_dovecot_lists_as_a_folder_is_refused_with_the_setting_that_hides_it()
+    {
+        var (from, to) = (await stores.DovecotAsync("maildir"), await stores.DovecotAsync("mdbox", Mdbox));
+        var user = await stores.TakeUserAsync(from);
+        await stores.SaveAsync(from, user, "one");
+        var maildir = await PathAsync(from, user, "INBOX");
+        File.CreateSymbolicLink(Path.Combine(maildir, ".dovecot.sieve"), Path.Combine(maildir, "dovecot-uidlist"));
+
+        Assert.Contains("maildir_stat_dirs = yes", await stores.RunAsync(1, "user", "move", user, to), StringComparison.Ordinal);
+    }
+
+    private async Task<string> PathAsync(string store, string user, string folder) =>
+        (await stores.DoveadmAsync(store, "mailbox", "path", "-u", user, folder)).Trim();
+}
