@@ -36,7 +36,7 @@ internal sealed class DeletionGate(string user, ICopyDisk disk)
         MailCopy going, LiveMail staying, DeletionTerms terms, CancellationToken stop)
     {
         var digests = Reader.Digest(going, stop).Folders;
-        var comparison = new CopyComparison(digests, staying);
+        var comparison = new CopyComparison(digests, staying, isWhole: !terms.IsPart);
         List<CopyFolder> deletedByUser = [];
         List<CopyFolder> unexplained = [];
         foreach (var (folder, digested) in going.Folders.Zip(digests))
