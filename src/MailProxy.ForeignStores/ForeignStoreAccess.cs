@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using MailProxy.ForeignStores.Locating;
 
 namespace MailProxy.ForeignStores;
 
@@ -36,6 +37,14 @@ internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? dovea
 
     public async Task<ForeignUsers?> SurveyAsync(MoveContext context, StoreNode store, CancellationToken stop) =>
         TryDoveadm(context, store) is { } doveadm ? await DovecotUsers.ListAsync(doveadm, stop) : null;
+
+    public Task<IReadOnlyList<PublicFolder>> ListPublicFoldersAsync(
+        MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop) =>
+        new PublicFolders(this, context, store).ListAsync(users, stop);
+
+    public Task<IReadOnlyList<PublicFolder>> ListUncopiedPublicFoldersAsync(
+        MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop) =>
+        new PublicFolders(this, context, store).ListUncopiedAsync(users, stop);
 
     public async Task<IReadOnlyList<StoreUser>?> WeighAsync(MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop)
     {

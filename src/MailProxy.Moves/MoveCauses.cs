@@ -3,6 +3,7 @@ namespace MailProxy.Moves;
 /// <summary>The codes of refusals, and of what a dry run has found. They are values of <c>--json</c>.</summary>
 internal static class MoveCauses
 {
+    public const string Aliases = "aliases";
     public const string Copy = "copy";
     public const string Damaged = "damaged";
     public const string Dates = "dates";

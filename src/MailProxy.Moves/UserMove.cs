@@ -62,7 +62,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         await using var connections = stores as IAsyncDisposable;
         await RequirePasswordAtTargetAsync(move, stop);
         var preview = await stores.PreviewAsync(move, stop);
-        foreach (var note in StoreNotes.Of(context, move))
+        foreach (var note in StoreNotes.Of(context, from, to))
         {
             preview = preview.With(note);
         }
@@ -176,10 +176,17 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         var from = route.StoreId ?? throw new MoveException($"{user.Name} has no store to move from: {route.Detail}.");
         var to = context.RequireTarget(request.To!).Id;
         context.RequireStore(from);
+        var notes = from == to ? [] : await StoreNotes.OfSourceAsync(context, from, [user.Name], stop);
         if (request.Kind == MoveRequestKind.DryRun)
         {
-            report.Preview(await PreviewAsync(user.Name, from, to, request.Settings, stop));
+            var preview = await PreviewAsync(user.Name, from, to, request.Settings, stop);
+            report.Preview(notes.Aggregate(preview, (all, note) => all.With(note)));
             return 0;
+        }
+
+        foreach (var note in notes.Concat(StoreNotes.Of(context, from, to)))
+        {
+            await copierOutput.WriteLineAsync(note.Text);
         }
 
         var result = await BeginAsync(

@@ -237,8 +237,8 @@ public sealed class DryRunTests
 
         await rig.DoAsync(Move);
 
-        Assert.InRange(rig.Network.Requests.Count(request => request.Contains(" doveadm ", StringComparison.Ordinal)), 1, 11);
-        Assert.InRange(rig.Network.Requests.Count(request => request.Contains(" AUTHENTICATE ", StringComparison.Ordinal)), 1, 8);
+        Assert.InRange(rig.Network.Requests.Count(request => request.Contains(" doveadm ", StringComparison.Ordinal)), 1, 12);
+        Assert.InRange(rig.Network.Requests.Count(request => request.Contains(" AUTHENTICATE ", StringComparison.Ordinal)), 1, 9);
     }
 
     [Fact]

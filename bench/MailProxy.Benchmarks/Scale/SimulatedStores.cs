@@ -42,6 +42,14 @@ internal sealed class SimulatedStores : IForeignStores, IStoreMover
     public async Task<ForeignUsers?> SurveyAsync(MoveContext context, StoreNode store, CancellationToken stop) =>
         new((await ListUsersAsync(context, store, stop))!, IsComplete: true);
 
+    public Task<IReadOnlyList<PublicFolder>> ListPublicFoldersAsync(
+        MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop) =>
+        Task.FromResult<IReadOnlyList<PublicFolder>>([]);
+
+    public Task<IReadOnlyList<PublicFolder>> ListUncopiedPublicFoldersAsync(
+        MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop) =>
+        ListPublicFoldersAsync(context, store, users, stop);
+
     public Task<IReadOnlyList<StoreUser>?> WeighAsync(MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop) =>
         Task.FromResult<IReadOnlyList<StoreUser>?>(null);
 

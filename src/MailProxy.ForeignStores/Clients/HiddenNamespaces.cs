@@ -17,10 +17,14 @@ internal sealed class HiddenNamespaces(Doveadm doveadm, DovecotFiles files, stri
 
     private readonly Dictionary<string, bool> _isOutside = new() { ["INBOX"] = false };
     private readonly HashSet<string> _apart = [];
+    private readonly HashSet<string> _public = [];
     private readonly HashSet<string> _paths = [];
     private string? _root;
     private bool _isMbox;
     private List<string[]>? _unlisted;
+
+    /// <summary>True for a folder that <see cref="FindAsync"/> has found to be public.</summary>
+    public bool IsPublic(string name) => _public.Contains(name);
 
     /// <summary>True for a folder of the user's own that <see cref="FindAsync"/> has seen outside the mail directory.</summary>
     public bool IsApart(string name) => _apart.Contains(name);
@@ -38,7 +42,12 @@ internal sealed class HiddenNamespaces(Doveadm doveadm, DovecotFiles files, stri
                 var path = PathOf(answer);
                 _paths.Add(path ?? "");
                 var isElsewhere = root is not null && path is not null && !path.StartsWith(root, StringComparison.Ordinal);
-                _isOutside[name] = isElsewhere && (await IsPublicAsync(path!, stop) || await IsVirtualAsync(path!, stop));
+                if (isElsewhere && await IsPublicAsync(path!, stop))
+                {
+                    _public.Add(name);
+                }
+
+                _isOutside[name] = IsPublic(name) || (isElsewhere && await IsVirtualAsync(path!, stop));
 
                 // An escape character, or a level below the INBOX, may change the first letters of a path.
                 if (isElsewhere && !_isOutside[name] && !path!.StartsWith(root![..(root!.LastIndexOf('/') + 1)], StringComparison.Ordinal))

@@ -103,6 +103,10 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
         };
     }
 
+    /// <summary>Lists a folder of any namespace with its messages. Returns null if it is gone.</summary>
+    public Task<Folder?> ReadFolderAsync(string name, CancellationToken stop) =>
+        ReadAsync(name, Folder.Decode(name), hasModSeqs: false, withMessages: true, stop);
+
     /// <summary>True if the store has one of these capabilities.</summary>
     public async Task<bool> OffersAsync(string[] names, CancellationToken stop) => (await imap.CapabilitiesAsync(stop)).Overlaps(names);
 

@@ -4,12 +4,14 @@ namespace MailProxy.ForeignStores.Planning;
 internal sealed class Namespaces
 {
     private readonly List<string> _personal;
+    private readonly List<string> _public;
     private readonly List<string> _all;
 
     // RFC 2342 5: the first list has the user's namespaces, the others those of other users and of shared folders.
     public Namespaces(ImapData[] lists)
     {
         _personal = PrefixesOf(lists.Take(1));
+        _public = PrefixesOf(lists.Skip(2));
         _all = PrefixesOf(lists);
         Lists = lists;
         Own = _personal.Contains("") ? "" : _personal.FirstOrDefault("");
@@ -28,10 +30,13 @@ internal sealed class Namespaces
         return name == "INBOX" || (space == Own && name.Length > Own.Length) ? null : space;
     }
 
+    /// <summary>True for a folder that belongs to no user.</summary>
+    public bool IsPublic(string name) => ForeignPrefixOf(name) is { } prefix && _public.Contains(prefix) && !IsVirtual(prefix);
+
     /// <exception cref="MoveException">One of these namespaces has mail of the user.</exception>
     public void RequireNoSecondPersonal(List<string> foreign)
     {
-        if (foreign.Find(prefix => _personal.Contains(prefix) && !prefix.Contains("virtual", StringComparison.OrdinalIgnoreCase)) is { } second)
+        if (foreign.Find(prefix => _personal.Contains(prefix) && !IsVirtual(prefix)) is { } second)
         {
             throw new MoveException($"the user has folders in a second personal namespace, '{PrintableText.Of(second)}', which only --via can copy")
             {
@@ -39,6 +44,8 @@ internal sealed class Namespaces
             };
         }
     }
+
+    private static bool IsVirtual(string prefix) => prefix.Contains("virtual", StringComparison.OrdinalIgnoreCase);
 
     private static List<string> PrefixesOf(IEnumerable<ImapData> lists) =>
         [.. lists.SelectMany(list => list.Items).Where(space => space.Items.Count > 1).Select(space => space.Items[0].Text)];

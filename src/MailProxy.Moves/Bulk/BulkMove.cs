@@ -62,6 +62,7 @@ internal sealed class BulkMove : IAsyncDisposable
 
         var previewed = users.Where(
             user => _request.Kind == BulkMoveRequestKind.DryRun && user.UnfinishedMove is null && foreign.Contains((user.From, user.To)));
+        notes.AddRange(await NoteStoresAsync(users, [.. previewed], stop));
         plan.Show(_report, _request.Rate, notes, await LookAtAsync([.. previewed], stop));
     }
 
@@ -162,6 +163,20 @@ internal sealed class BulkMove : IAsyncDisposable
         _context.Foreign.RequireAccess(_context, from, isTarget: false);
         _context.Foreign.RequireAccess(_context, to, isTarget: true);
         return true;
+    }
+
+    private async Task<IEnumerable<string>> NoteStoresAsync(IReadOnlyList<Relocation> users, List<Relocation> previewed, CancellationToken stop)
+    {
+        List<MoveNote> notes = [];
+        foreach (var source in users.GroupBy(user => user.From))
+        {
+            notes.AddRange(await StoreNotes.OfSourceAsync(_context, source.Key, source.Select(user => user.User), stop));
+        }
+
+        // The dry run of each user has these notes already.
+        var ways = users.Select(user => (user.From, user.To)).Except(previewed.Select(user => (user.From, user.To)));
+        notes.AddRange(ways.SelectMany(way => StoreNotes.Of(_context, way.From, way.To)));
+        return notes.Select(note => note.Text).Distinct();
     }
 
     private async Task<DryRunFindings> LookAtAsync(List<Relocation> users, CancellationToken stop)

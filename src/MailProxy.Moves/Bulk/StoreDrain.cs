@@ -1,3 +1,5 @@
+using MailProxy.Moves.Locating;
+
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>
@@ -182,15 +184,22 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
                 + (pins > 0 ? $", and the {pins} pins of 'mailproxy pins --store {store}'." : "."));
         }
 
-        remarks.Add(
-            finish.IsCancellationRequested ? $"Interrupted: {left.Count} users are left at {store}. Continue with 'mailproxy stores drain {store} --resume'."
-            : left.Count > 0 ? $"{store} still serves {left.Count} users and keeps draining. Solve the problems listed above, then repeat the command."
-            : run.Residents.AsksStores && !isSure
-            ? $"Every listed user has left {store}, which keeps draining. It may have the only mail of other users: keep it until you have ruled that out."
-            : run.Residents.AsksStores
-            ? $"{store} serves no users any more and keeps draining. {(request.Settings.Purge ? "Old copies that were not purged" : "Old copies of the mail")} are still there. Switch the store off, or set it offline."
-            : failed.Count > 0 ? "Repeat the command for the users listed above."
-            : $"Every user in {request.Users} who lived at {store} was moved.");
+        if (finish.IsCancellationRequested)
+        {
+            remarks.Add($"Interrupted: {left.Count} users are left at {store}. Continue with 'mailproxy stores drain {store} --resume'.");
+        }
+        else if (left.Count > 0)
+        {
+            remarks.Add($"{store} still serves {left.Count} users and keeps draining. Solve the problems listed above, then repeat the command.");
+        }
+        else
+        {
+            var moved = run.Queue.Done.Select(user => user.User);
+            var remains = context.NodeOf(store) is { } node ? await StoreRemains.FindAsync(context, node, moved, stop) : [];
+            remarks.AddRange(remains);
+            remarks.Add(VerdictOf(run, isSure, hasRemains: remains.Count > 0, hasFailures: failed.Count > 0));
+        }
+
         var isDone = failed.Count == 0 && left.Count == 0 && !finish.IsCancellationRequested;
         if (isDone)
         {
@@ -199,6 +208,29 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
 
         report.End(isDone, failed, remarks);
         return isDone ? 0 : 1;
+    }
+
+    private string VerdictOf(BulkMove run, bool isSure, bool hasRemains, bool hasFailures)
+    {
+        if (!run.Residents.AsksStores)
+        {
+            return hasFailures ? "Repeat the command for the users listed above." : $"Every user in {request.Users} who lived at {store} was moved.";
+        }
+
+        if (!isSure)
+        {
+            return $"Every listed user has left {store}, which keeps draining. "
+                + "It may have the only mail of other users: keep it until you have ruled that out.";
+        }
+
+        var state = $"{store} serves no users any more and keeps draining.";
+        if (hasRemains)
+        {
+            return $"{state} Keep it until you have dealt with the mail named above, then repeat the command.";
+        }
+
+        var copies = request.Settings.Purge ? "Old copies that were not purged" : "Old copies of the mail";
+        return $"{state} {copies} are still there. Switch the store off, or set it offline.";
     }
 
     private async Task<int> ShowStatusAsync(BulkMove run, PlanListing? unfinished, CancellationToken stop)

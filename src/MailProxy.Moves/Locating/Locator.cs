@@ -7,6 +7,8 @@ namespace MailProxy.Moves.Locating;
 /// <param name="logins">Where a store that has no other way may be asked by a login.</param>
 internal sealed class Locator(MoveContext context, LocateLogins logins)
 {
+    private BlindSpots? _blindSpots;
+
     /// <summary>The time limit for one store's answer. A hung doveadm would otherwise take two minutes.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 
@@ -32,6 +34,9 @@ internal sealed class Locator(MoveContext context, LocateLogins logins)
     {
         MayLogIn = logins == LocateLogins.Everywhere || (logins == LocateLogins.AtOwnStore && store == route),
     };
+
+    /// <summary>They are read once, because a search needs them for each user.</summary>
+    public async Task<BlindSpots> FindBlindSpotsAsync(CancellationToken stop) => _blindSpots ??= await BlindSpots.ReadAsync(context, stop);
 
     /// <summary>Asks every store.</summary>
     public Task<UserLocation> LocateAsync(string user, bool pins, CancellationToken stop) =>
@@ -80,6 +85,8 @@ internal sealed class Locator(MoveContext context, LocateLogins logins)
             stores.Add(new(route.Store));
         }
 
+        var blindSpots = await FindBlindSpotsAsync(stop);
+        stores.RemoveAll(store => blindSpots.LeftOut.Contains(store.Store));
         var answers = await Task.WhenAll(stores.Select(async store =>
         {
             var look = LookFor(user, known, store.Store, route?.Store) with { Server = store.Store == route?.Store ? route.Pin?.Server : null };
@@ -88,6 +95,7 @@ internal sealed class Locator(MoveContext context, LocateLogins logins)
         var sighting = new Sighting(user, route?.Store, WithSetAside(user, answers))
         {
             IsInDirectory = known is not null,
+            BlindSpots = blindSpots,
             Move = moves.FirstOrDefault(listing => listing.Move.User == user),
         };
         return (sighting, route?.Pin);

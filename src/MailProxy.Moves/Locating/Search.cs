@@ -13,7 +13,8 @@ internal sealed class Search(MoveContext context, Locator locator, SearchOptions
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(5);
 
     private readonly SearchTally _tally = new(context.Time);
-    private readonly List<StoreList> _lists = [.. context.Router.Stores.Select(store => new StoreList(context, store))];
+    private readonly List<StoreList> _lists =
+        [.. context.Router.Stores.Where(StoreKinds.HasMailboxes).Select(store => new StoreList(context, store))];
 
     // A Dovecot may list a user by another name than the directory. Such names are judged last, when these are known.
     private readonly List<ListedUser> _strangers = [];
@@ -23,6 +24,7 @@ internal sealed class Search(MoveContext context, Locator locator, SearchOptions
     public async Task<SearchEnd> RunAsync(CancellationToken stop)
     {
         var rewind = await context.Routes.Searches.ReadRewindAsync(stop);
+        var blindSpots = await locator.FindBlindSpotsAsync(stop);
         await Task.WhenAll(_lists.Select(list => list.PeekAsync(stop).AsTask()));
         var needsDirectory = _lists.Exists(list => StoreKinds.Of(list.Store) != StoreKind.Reference);
         var everybody = needsDirectory ? await context.ListDirectoryAsync(stop) : [];
@@ -39,8 +41,9 @@ internal sealed class Search(MoveContext context, Locator locator, SearchOptions
             await JudgeAsync(batch, stop);
         }
 
-        return _tally.End(GapsOf(isEverybodyListed: everybody is not null)) with
+        return _tally.End([.. blindSpots.Unmerged.Values, .. GapsOf(isEverybodyListed: everybody is not null)]) with
         {
+            Notes = blindSpots.LeftOut.Count == 0 ? null : blindSpots.LeftOutNotes,
             HasSilentStore = _lists.Exists(list => list.Silence is { CannotBeAsked: false }),
             Rewind = rewind?.Index ?? 0,
         };
@@ -122,7 +125,8 @@ internal sealed class Search(MoveContext context, Locator locator, SearchOptions
             return;
         }
 
-        var location = new Sighting(user.Name, user.Route, answers) { IsInDirectory = user.Known is not null }.Judge();
+        var blindSpots = await locator.FindBlindSpotsAsync(stop);
+        var location = new Sighting(user.Name, user.Route, answers) { IsInDirectory = user.Known is not null, BlindSpots = blindSpots }.Judge();
         if (location.HasFault)
         {
             location = await locator.LocateAsync(user.Name, answers, options.Pins, stop);

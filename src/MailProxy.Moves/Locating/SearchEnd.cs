@@ -21,6 +21,9 @@ public sealed record SearchEnd(
 
     public long Unknown { get; init; }
 
+    /// <summary>A sentence for each store that was left out, because it has no mailboxes to ask. Null if there is none.</summary>
+    public IReadOnlyList<string>? Notes { get; init; }
+
     /// <summary>True if a store that can be asked did not answer.</summary>
     internal bool HasSilentStore { get; init; }
 

@@ -9,6 +9,8 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
 
     public MoveListing? Move { get; init; }
 
+    public BlindSpots BlindSpots { get; init; } = BlindSpots.None;
+
     private string Word => ShellWord.Of(User);
 
     private StoreMail? Routed => Route is null ? null : Stores.FirstOrDefault(store => store.Store == Route) ?? new(Route);
@@ -28,7 +30,7 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
         // Two live mailboxes are a split, whatever a third store has.
         if (silent.Count == 0 || found.Verdict == LocateVerdict.Split)
         {
-            return found;
+            return found.Verdict == LocateVerdict.Right ? JudgeUnmerged() ?? found : found;
         }
 
         var hasFault = found.HasFault && Routed?.Doubt is null;
@@ -79,8 +81,34 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
             $"mailproxy user erase {Word} --confirm {Word}");
     }
 
+    private UserLocation? JudgeUnmerged()
+    {
+        var used = Stores.Where(store => !store.HasNothing).Select(store => store.Store).Append(Route);
+        var unmerged = BlindSpots.Unmerged.Keys.Where(store => used.Contains(store)).ToList();
+        return unmerged.Count == 0 ? null : Say(LocateVerdict.Unknown, $"It is not known what each server of {Names(unmerged)} has.");
+    }
+
+    // The user may have been moved there by a tool that marks no old copy, so mail elsewhere is no reason for a pin.
+    private UserLocation JudgeLeftOutRoute()
+    {
+        var sentence = $"The route leads to {Route}, which has no mailboxes to ask";
+        var keepers = Stores.Where(store => store.HasLiveMail || store.Late > 0).Select(store => store.Store).ToList();
+        if (keepers.Count == 0)
+        {
+            return Say(LocateVerdict.Right, $"{sentence}. No other store has live mail.");
+        }
+
+        var doubt = $"{sentence}, so it may lack the mail at {Names(keepers)}. If the route is wrong, see docs/locate.md#serve.";
+        return Say(LocateVerdict.Unknown, doubt) with { HasFault = true };
+    }
+
     private UserLocation JudgeAnswers()
     {
+        if (BlindSpots.LeftOut.Contains(Route))
+        {
+            return JudgeLeftOutRoute();
+        }
+
         var live = Stores.Where(store => store.HasLiveMail).ToList();
         if (live.Count > 1)
         {
@@ -199,9 +227,12 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
     private UserLocation Say(LocateVerdict verdict, string sentence, params string[] commands)
     {
         var shown = Stores.Where(store => !store.HasNothing && store.Store != Route).OrderBy(store => store.Store, StringComparer.Ordinal);
-        return new(User, verdict, Route, Routed is { } routed ? [routed, .. shown] : [.. shown], sentence)
+        var routed = BlindSpots.LeftOut.Contains(Route) ? null : Routed;
+        List<string> notes = [.. BlindSpots.Unmerged.Values, .. BlindSpots.LeftOutNotes];
+        return new(User, verdict, Route, routed is null ? [.. shown] : [routed, .. shown], sentence)
         {
             Commands = commands,
+            Notes = notes.Count == 0 ? null : notes,
             HasFault = verdict is LocateVerdict.Hidden or LocateVerdict.Split or LocateVerdict.Refused,
         };
     }

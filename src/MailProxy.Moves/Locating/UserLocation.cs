@@ -9,6 +9,9 @@ public sealed record UserLocation(string User, LocateVerdict Verdict, string? Ro
     /// <summary>The commands that mend it, in their order.</summary>
     public IReadOnlyList<string> Commands { get; init; } = [];
 
+    /// <summary>A text for each store that was left out, or has a server that is not merged. Null if there is none.</summary>
+    public IReadOnlyList<string>? Notes { get; init; }
+
     /// <summary>The store to which this command has pinned the user, or null.</summary>
     public string? Pinned { get; init; }
 

@@ -27,7 +27,12 @@ internal sealed class UserServe(MoveContext context, CommandReport report)
         }
 
         var after = await locator.LocateAsync(user, before.Stores, pins: false, stop);
-        string[] lines = [$"{store} serves {user}, and the route leads there.", .. after.HasFault ? after.Commands.Prepend(after.Sentence) : []];
+        string[] lines =
+        [
+            $"{store} serves {user}, and the route leads there.",
+            .. after.HasFault ? after.Commands.Prepend(after.Sentence) : [],
+            .. after.Notes ?? [],
+        ];
         report.Tell(string.Join("\n  ", lines), after with { Pinned = before.Route == store ? null : store });
         return 0;
     }
@@ -40,7 +45,7 @@ internal sealed class UserServe(MoveContext context, CommandReport report)
             throw MoveLedger.AlreadyMoving(found.Move);
         }
 
-        var chosen = found.Stores.First(one => one.Store == store);
+        var chosen = found.Stores.FirstOrDefault(one => one.Store == store) ?? new(store);
         if (chosen is { Doubt: not null, CannotBeAsked: false })
         {
             throw new MoveException($"{chosen.Doubt.TrimEnd('.')}. Nothing was changed.");

@@ -35,6 +35,17 @@ internal sealed record LiveMailbox(string User, StoreNode Store, bool IsHeld)
         return new(User, context.ServerOf(old, User, server), Store);
     }
 
+    /// <summary>The same for a merge, which may read a store that is set offline: <c>stores remove</c> demands that state.</summary>
+    public UserCopies ForMerge(MoveContext context, string old)
+    {
+        if (context.NodeOf(old) is not { IsSetOffline: true })
+        {
+            return With(context, context.RequireStore(old).Id, null);
+        }
+
+        return new(User, context.ServerOf(old, User, null), Store);
+    }
+
     /// <summary>Throws if the route has changed. A pin that is set by hand, or by an older version's move, heeds no lock.</summary>
     public async Task RequireRouteAsync(MoveContext context, CancellationToken stop)
     {

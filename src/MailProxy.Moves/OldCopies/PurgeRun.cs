@@ -1,4 +1,5 @@
 using MailProxy.Moves.Bulk;
+using MailProxy.Moves.Locating;
 
 namespace MailProxy.Moves.OldCopies;
 
@@ -24,12 +25,14 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
             await TryAsync(user, live.Store.Id, () => _purge.ReleaseAsync(user, live.Store.Id, stop));
         }
 
-        foreach (var store in stores)
+        var leftOut = stores.Intersect(BlindSpots.LeftOutOf(context)).ToList();
+        foreach (var store in stores.Except(leftOut))
         {
             await TryAsync(user, store, () => PurgeAsync(user, store, _ => true, stop));
         }
 
-        return report.End(from is null && report.HasFailures ? ["To ask only one store, add --from STORE."] : []);
+        string[] advice = from is null && report.HasFailures ? ["To ask only one store, add --from STORE."] : [];
+        return report.End([.. leftOut.Select(BlindSpots.NoteOf), .. advice]);
     }
 
     /// <param name="age">Zero for all copies, also those of unknown age.</param>
@@ -39,6 +42,11 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
     {
         await StartAsync(stop);
         var node = context.RequireStore(store);
+        if (!StoreKinds.HasMailboxes(node))
+        {
+            return report.End([BlindSpots.NoteOf(store)]);
+        }
+
         await UnmergedServers.RequireNoneAsync(context, store, stop);
         var remarks = new List<string>();
         var users = file is null ? await ListAsync(node, remarks, stop) : [.. (await ListedUsers.ReadNamesAsync(file, stop)).Select(name => name.Name)];

@@ -25,9 +25,14 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
             throw MoveLedger.AlreadyMoving(found.Move);
         }
 
-        foreach (var store in found.Stores.Where(store => !store.HasNothing))
+        foreach (var store in found.Stores.Where(store => !store.HasNothing || found.BlindSpots.Unmerged.ContainsKey(store.Store)))
         {
             await TryEraseAsync(user, store, cancel => context.Moves.Locks.RequireAsync(user, lease, cancel), stop);
+        }
+
+        foreach (var note in found.BlindSpots.LeftOutNotes)
+        {
+            await report.CopierOutput.WriteLineAsync(note);
         }
 
         var end = new EraseEnd(_problems.Count == 0, user, _erased, _problems);
@@ -100,6 +105,7 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
 
         try
         {
+            await UnmergedServers.RequireNoneAsync(context, found.Store, stop);
             var store = context.ServerOf(found.Store, user, (await context.Moves.PinAsync(user, stop))?.Server);
             var result = await context.CopiesAt(store).EraseAsync(user, requireLock, report.CopierOutput, stop);
             if (result.SetAside > 0)

@@ -61,7 +61,7 @@ internal sealed class UserMerge(MoveContext context, CommandReport report)
 
     private async Task MergeAsync(LiveMailbox live, string from, bool all, CancellationToken stop)
     {
-        var copies = live.With(context, context.RequireStore(from).Id, null);
+        var copies = live.ForMerge(context, from);
         Task RequireRouteAsync(CancellationToken cancel) => live.RequireRouteAsync(context, cancel);
         var result = await context.CopiesAt(copies.Old).MergeAsync(copies, all, RequireRouteAsync, report.CopierOutput, stop);
         if (result is null)

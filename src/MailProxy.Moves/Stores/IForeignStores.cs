@@ -26,6 +26,13 @@ internal interface IForeignStores
     /// <summary>Returns the pids of doveadm's processes that hold a connection, at the Dovecot with this address.</summary>
     Task<IReadOnlyList<int>> ListBusyProcessesAsync(MoveContext context, StoreNode store, string address, CancellationToken stop);
 
+    /// <summary>Returns the public folders with mail that some of these users see. It logs in as each of them.</summary>
+    Task<IReadOnlyList<PublicFolder>> ListPublicFoldersAsync(MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop);
+
+    /// <summary>The same, but counts only messages that none of these users finds in a public folder of the store where they live.</summary>
+    Task<IReadOnlyList<PublicFolder>> ListUncopiedPublicFoldersAsync(
+        MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop);
+
     /// <summary>Returns null if the store tells no sizes.</summary>
     Task<IReadOnlyList<StoreUser>?> WeighAsync(MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop);
 }

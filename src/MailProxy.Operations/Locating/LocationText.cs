@@ -18,7 +18,12 @@ internal static class LocationText
             table.Add(store, has, $"{size?.Messages}", size is { Scripts: > 0 } ? $"{size.Scripts}" : null, size is null ? null : BulkMoveReport.Size(size.Octets), newest);
         }
 
-        string[] notes = [.. location.Stores.Select(store => store.Doubt).OfType<string>(), .. location.Commands.Select(command => $"To do: {command}")];
+        string[] notes =
+        [
+            .. location.Stores.Select(store => store.Doubt).OfType<string>(),
+            .. location.Notes ?? [],
+            .. location.Commands.Select(command => $"To do: {command}"),
+        ];
         List<string> lines = [Headline(location)];
         if (location.Stores.Count > 0)
         {
@@ -56,7 +61,9 @@ internal static class LocationText
     {
         UserLocation location => string.Join("\n  ", [Headline(location), .. location.Commands.Select(ControlCharacters.Escape)]),
         SearchProgress progress => $"{progress.Users} users in {progress.Seconds:0} s: {progress.Wrong} wrong, {progress.Pinned} pinned so far.",
-        SearchEnd end => string.Join("\n  ", [$"{Summary(end)}{(end.Pinned == 0 ? "" : $" {end.Pinned} were pinned.")}", .. end.Gaps.Select(ControlCharacters.Escape)]),
+        SearchEnd end => string.Join("\n  ", [
+            $"{Summary(end)}{(end.Pinned == 0 ? "" : $" {end.Pinned} were pinned.")}",
+            .. end.Gaps.Concat(end.Notes ?? []).Select(ControlCharacters.Escape)]),
         _ => throw new UnreachableException(),
     };
 

@@ -1,6 +1,9 @@
 using MailProxy.Moves;
 using MailProxy.Moves.OldCopies;
 using MailProxy.Operations;
+using MailProxy.Operations.Locating;
+using MailProxy.Operations.Moving;
+using MailProxy.Operations.OldCopies;
 using MailProxy.Operations.Stores;
 using static MailProxy.ForeignStores.Tests.Commands.RigCommands;
 using static MailProxy.ForeignStores.Tests.MoveRig;
@@ -38,6 +41,38 @@ public sealed class UnmergedServerTests
         await AddStandbyAsync(rig, fields);
 
         Assert.Equal(counts, await RefusalAsync(rig) is not null);
+    }
+
+    [Theory, MemberData(nameof(Kinds))]
+    public async Task Each_verdict_names_the_server(Kind kind)
+    {
+        await using var rig = await FailOverAsync(kind);
+        var drain = new DrainStoreRequest { Store = "old" };
+
+        Assert.Matches($"(?s): unknown.*{Command}", await rig.FailAsync(new LocateRequest { User = Alice }));
+        Assert.Contains(Command, await rig.FailAsync(new LocateRequest { All = true }));
+        Assert.Contains(Command, await rig.DoAsync(Move with { DryRun = true }));
+        Assert.Contains(Command, await rig.DoAsync(drain with { DryRun = true }));
+        await rig.DoAsync(drain);
+        var repeated = await rig.DoAsync(drain);
+        Assert.Contains(Command, repeated);
+        Assert.DoesNotContain("Switch the store off", repeated);
+
+        await rig.AskAsync(Lost);
+
+        Assert.Contains("Switch the store off", await rig.DoAsync(drain));
+        await rig.DoAsync(new LocateRequest { All = true });
+    }
+
+    [Theory, MemberData(nameof(Kinds))]
+    public async Task Nobody_is_erased_at_the_store(Kind kind)
+    {
+        await using var rig = await FailOverAsync(kind);
+        await rig.PutAsync($"locks/{Alice}", "closed");
+
+        Assert.Contains(Command, await rig.FailAsync(new EraseUserRequest { User = Alice, Confirm = Alice }));
+
+        Assert.Equal("a b", rig.Old.Bodies(Alice));
     }
 
     [Fact]

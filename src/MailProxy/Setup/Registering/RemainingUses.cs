@@ -1,4 +1,5 @@
 using MailProxy.Moves.Locating;
+using MailProxy.Moves.OldCopies;
 using MailProxy.Moves.Stores;
 using MailProxy.Operations.Locating;
 using MailProxy.Routing.Consul.Setup;
@@ -18,7 +19,6 @@ internal sealed class RemainingUses(ClusterView cluster, TextWriter output)
             return $"Routes lead to {id} ({string.Join(", ", routes)}). Move its users first: mailproxy stores drain, or domain move.";
         }
 
-        // This comes first, because no mail can be fetched from a store that is offline.
         if (await FindMailAsync(id, stop) is { } doubt)
         {
             return doubt;
@@ -36,10 +36,24 @@ internal sealed class RemainingUses(ClusterView cluster, TextWriter output)
     /// <summary>For one of several servers, which have the same mail.</summary>
     public async Task<string?> OfServerAsync(string id, string node, CancellationToken stop)
     {
+        await using var context = cluster.OpenMoves(OperationCommand.Operator);
+        await context.StartAsync(stop);
+        if (await UnmergedServers.DescribeAsync(context, id, stop) is { } unmerged)
+        {
+            return unmerged;
+        }
+
         var listing = (await cluster.Proxies.Servers!.ListAsync(stop)).FirstOrDefault(one => one.Store == id);
         var isIdle = listing is { IsSpreadFree: true }
             || (listing is { Epoch: not null } && listing.Servers.Any(one => one.Name == node && one.Places == 0));
-        return isIdle ? null : $"{node} may serve users. Run 'mailproxy servers drain {id} {MoveApi.ShellWord.Of(node)}' first.";
+        if (isIdle)
+        {
+            return null;
+        }
+
+        return listing is { Spread: Routing.Places.ServerSpread.Standby }
+            ? $"{node} serves the users. Remove its standby first, or switch to that (docs/standby.md#a-planned-switch)."
+            : $"{node} may serve users. Run 'mailproxy servers drain {id} {MoveApi.ShellWord.Of(node)}' first.";
     }
 
     public async Task<bool> IsSetOfflineAsync(string id, CancellationToken stop) =>
@@ -50,7 +64,19 @@ internal sealed class RemainingUses(ClusterView cluster, TextWriter output)
     {
         await using var context = cluster.OpenMoves(OperationCommand.Operator);
         await context.StartAsync(stop);
-        if (context.NodeOf(id) is not { } store || StoreKinds.Of(store) == Moves.Stores.StoreKind.Imap)
+        var store = context.NodeOf(id);
+        if (store is not null && await StoreRemains.FindAsync(context, store, [], stop) is { Count: > 0 } remains)
+        {
+            return string.Join(' ', remains);
+        }
+
+        if (store is not null && !StoreKinds.HasMailboxes(store))
+        {
+            output.WriteLine(BlindSpots.NoteOf(id));
+            return null;
+        }
+
+        if (store is null || StoreKinds.Of(store) == Moves.Stores.StoreKind.Imap)
         {
             return $"{id} cannot tell whether it has mail that users lack. Look for that with 'mailproxy locate --all --log-in', and set it offline.";
         }
@@ -59,6 +85,6 @@ internal sealed class RemainingUses(ClusterView cluster, TextWriter output)
         var search = new Search(context, locator, new(false, new LocateRequest().Rate), line => output.WriteLine(LocationText.InBrief(line)));
         var end = await search.RunAsync(stop);
         output.WriteLine(LocationText.InBrief(end));
-        return end.Done ? null : $"{id} may have mail that users lack. Fetch it while the store is online, until 'mailproxy locate --all' finds all right.";
+        return end.Done ? null : $"{id} may have mail that users lack. Do what the lines above say, and repeat this command.";
     }
 }

@@ -1,0 +1,120 @@
+using MailProxy.Operations.Locating;
+using MailProxy.Operations.Moving;
+using MailProxy.Operations.OldCopies;
+using static MailProxy.ForeignStores.Tests.MoveRig;
+
+namespace MailProxy.ForeignStores.Tests.Commands;
+
+/// <summary>What no move carries, and stores that commands cannot use in the usual way.</summary>
+public sealed class WholeStoreTests
+{
+    private const string Bob = "bob@example.org";
+    private const string SwitchOff = "Switch the store off";
+    private const string LeftOut = "cloud was left out";
+
+    private static readonly DrainStoreRequest Drain = new() { Store = "old" };
+
+    [Fact]
+    public async Task A_store_is_not_to_be_switched_off_until_its_public_mail_is_at_the_new_store()
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        rig.Old.Deliver(MemoryStore.Public, "one", "Public/News");
+        rig.Old.Deliver(MemoryStore.Public, "two", "Public/News");
+        const string Before = "No move copies the public folders of old: Public/News (2 messages)";
+        Assert.Contains(Before, await rig.DoAsync(Move with { DryRun = true }));
+        Assert.Contains(Before, await rig.DoAsync(Drain with { DryRun = true }));
+        rig.New.Deliver(MemoryStore.Public, "one", "Public/Renamed");
+        rig.New.Deliver(MemoryStore.Public, "ten", "Public/Renamed");
+        await rig.PutAsync($"users/{Alice}", "new");
+        await rig.DoAsync(new MergeUserRequest { User = Alice, From = "old" });
+
+        var output = await rig.DoAsync(Drain);
+
+        Assert.Contains("Only old has this mail in public folders: Public/News (1 messages)", output);
+        Assert.DoesNotContain(SwitchOff, output);
+        rig.New.Deliver(MemoryStore.Public, "two", "Public/Renamed");
+        Assert.Contains(SwitchOff, await rig.DoAsync(Drain));
+    }
+
+    [Fact]
+    public async Task A_reference_store_is_not_to_be_switched_off_while_it_keeps_doubtful_files()
+    {
+        await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
+        rig.Old.Deliver(Bob, "b");
+        await rig.PutAsync($"locks/{Bob}", "closed");
+        await rig.DoAsync(new EraseUserRequest { User = Bob, Confirm = Bob });
+
+        var output = await rig.DoAsync(Drain);
+
+        Assert.Contains("old keeps 1 set-aside files", output);
+        Assert.DoesNotContain(SwitchOff, output);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Each_way_to_move_names_the_aliases_of_an_smtp_store_once(bool isDryRun)
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        rig.Old.Meta["smtp"] = "25";
+        await rig.RegisterAsync(rig.Old);
+        rig.Old.Deliver(Bob, "b");
+        rig.Old.Deliver("carol@example.org", "c");
+
+        string[] outputs = [await rig.DoAsync(Move with { DryRun = isDryRun }), await rig.DoAsync(Drain with { DryRun = isDryRun })];
+
+        Assert.All(outputs, output => Assert.Single(output.Split("By cause:")[0].Split('\n'), line => line.Contains("The aliases of old")));
+    }
+
+    [Fact]
+    public async Task Each_command_leaves_out_a_store_without_mailboxes_and_says_so()
+    {
+        await using var rig = await StartWithCloudAsync();
+        await rig.DoAsync(Move);
+        await rig.PutAsync($"users/{Alice}", "old");
+
+        Assert.Contains(LeftOut, await rig.DoAsync(new LocateRequest { All = true, Pin = true, LogIn = true }));
+        Assert.Equal("new", await rig.WhereAsync());
+        Assert.Contains(LeftOut, await rig.DoAsync(new LocateRequest { User = Alice }));
+        Assert.Contains(LeftOut, await rig.DoAsync(new ServeUserRequest { User = Alice, Store = "new" }));
+        Assert.Contains(LeftOut, await rig.DoAsync(new PurgeUserRequest { User = Alice }));
+        Assert.Contains(LeftOut, await rig.DoAsync(new PurgeStoreRequest { Store = "cloud", OlderThan = "0d" }));
+        await rig.PutAsync($"locks/{Alice}", "closed");
+        Assert.Contains(LeftOut, await rig.DoAsync(new EraseUserRequest { User = Alice, Confirm = Alice }));
+    }
+
+    [Fact]
+    public async Task A_user_of_a_store_without_mailboxes_is_never_pinned_to_leftover_mail()
+    {
+        await using var rig = await StartWithCloudAsync();
+        await rig.PutAsync($"users/{Alice}", "cloud");
+        await rig.PutAsync($"users/{Bob}", "cloud");
+
+        Assert.Contains("may lack the mail at old", await rig.FailAsync(new LocateRequest { All = true, Pin = true }));
+
+        Assert.Equal("cloud", await rig.WhereAsync());
+        await rig.DoAsync(new LocateRequest { User = Bob });
+    }
+
+    [Fact]
+    public async Task Late_mail_is_merged_from_a_store_that_is_set_offline()
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        await rig.DoAsync(Move);
+        rig.Old.Deliver(Alice, "late");
+        await rig.PutAsync("stores/old", """{"state":"offline"}""");
+
+        await rig.DoAsync(new MergeUserRequest { User = Alice, From = "old" });
+
+        Assert.Equal("a b late", rig.New.Bodies(Alice));
+        await rig.DoAsync(new LocateRequest { All = true });
+    }
+
+    private static async Task<MoveRig> StartWithCloudAsync()
+    {
+        var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        var cloud = new MemoryStore(rig.Network, "cloud");
+        cloud.Meta.Clear();
+        cloud.Meta["smtp"] = "25";
+        await rig.RegisterAsync(cloud);
+        return rig;
+    }
+}
