@@ -18,8 +18,9 @@ internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? dovea
     public IStoreCopies CopiesAt(MoveContext context, StoreNode store) => new ForeignCopies(this, context, store);
 
     public async Task<IReadOnlyList<MergeResult>> RestoreAsync(
-        MoveContext context, string user, StoreNode live, IReadOnlyList<IAsyncEnumerable<MailItem>> files, CancellationToken stop) =>
-        await new Restore(await FindAccountAsync(context, live, user, stop), user).RunAsync(files, stop);
+        MoveContext context, string user, string owner, StoreNode live, IReadOnlyList<IAsyncEnumerable<MailItem>> files,
+        CancellationToken stop) =>
+        await new Restore(await FindAccountAsync(context, live, user, stop), owner).RunAsync(files, stop);
 
     public IStoreMover MoverFor(MoveContext context, MoveSettings settings, TextWriter output) => new ForeignMover(this, context, settings, output);
 

@@ -286,7 +286,7 @@ internal static class OperationTable
     };
 
     private static ApiRoute Merge(string path, string summary, string option) =>
-        new("POST", path, summary, option) { Returns = [typeof(MergeEnd)], Reports = [typeof(MoveProblem)] };
+        new("POST", path, summary, option, "old-name") { Returns = [typeof(MergeEnd)], Reports = [typeof(MoveProblem)] };
 
     // With dry-run, the last report is the plan.
     private static ApiRoute ManyMoves(string path, string summary, params string[] options) =>

@@ -20,6 +20,9 @@ internal sealed class SimulatedDirectory : IDirectoryProvider, IHomeWriter
     /// <summary>If not null, the directory knows only these users.</summary>
     public HashSet<string>? Known { get; set; }
 
+    /// <summary>The user of each alias.</summary>
+    public Dictionary<string, string> Aliases { get; } = [];
+
     /// <summary>The names that it lists, or null if it has no list.</summary>
     public IEnumerable<string>? Listed { get; set; }
 
@@ -27,10 +30,17 @@ internal sealed class SimulatedDirectory : IDirectoryProvider, IHomeWriter
 
     public string? Unreadiness => null;
 
-    public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken) => Known?.Contains(address) == false
-        ? new(new LookupResult(LookupOutcome.NoSuchUser, []))
-        : new(new LookupResult(
-            LookupOutcome.Found, [.. Readers.Append(address).Select(user => new DirectoryUser(user, Homes.GetValueOrDefault(user), NoAttributes))]));
+    public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken)
+    {
+        var name = Aliases.GetValueOrDefault(address, address);
+        if (Known?.Contains(name) == false)
+        {
+            return new(new LookupResult(LookupOutcome.NoSuchUser, []));
+        }
+
+        var users = Readers.Append(name).Select(user => new DirectoryUser(user, Homes.GetValueOrDefault(user), NoAttributes));
+        return new(new LookupResult(LookupOutcome.Found, [.. users]));
+    }
 
     public Task<IReadOnlyDictionary<string, string>> WriteAsync(IReadOnlyList<HomeChange> changes, CancellationToken stop) =>
         Task.FromResult<IReadOnlyDictionary<string, string>>(changes

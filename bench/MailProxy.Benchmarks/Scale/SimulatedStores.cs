@@ -20,7 +20,8 @@ internal sealed class SimulatedStores : IForeignStores, IStoreMover
     public IStoreCopies CopiesAt(MoveContext context, StoreNode store) => new SimulatedCopies(Mail, store.Id);
 
     public Task<IReadOnlyList<MergeResult>> RestoreAsync(
-        MoveContext context, string user, StoreNode live, IReadOnlyList<IAsyncEnumerable<MailItem>> files, CancellationToken stop) =>
+        MoveContext context, string user, string owner, StoreNode live, IReadOnlyList<IAsyncEnumerable<MailItem>> files,
+        CancellationToken stop) =>
         throw SimulatedCopies.NoMail();
 
     public Task<IReadOnlyList<int>> ListBusyProcessesAsync(MoveContext context, StoreNode store, string address, CancellationToken stop) =>

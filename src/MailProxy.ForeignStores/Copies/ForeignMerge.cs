@@ -5,8 +5,13 @@ internal sealed class ForeignMerge(ForeignStoreAccess access, MoveContext contex
 {
     public async Task<MergeResult> RunAsync(bool all, LockCheck requireRoute, CancellationToken stop)
     {
-        var source = await access.FindAccountAsync(context, copies.Old, copies.User, stop);
-        var live = access.AccountOf(context, copies.Live, source.Name);
+        var live = await access.FindAccountAsync(context, copies.Live, copies.User, stop);
+        var source = access.AccountOf(context, copies.Old, copies.OldName ?? live.Name);
+        if (copies.OldName is not null)
+        {
+            await RequireNobodysAsync(source, stop);
+        }
+
         var old = await OldCopy.ReadIfAnyAsync(source, stop);
         var mailbox = await live.ReadAsync(stop);
         var present = mailbox.AllMail();
@@ -57,5 +62,16 @@ internal sealed class ForeignMerge(ForeignStoreAccess access, MoveContext contex
         }
 
         return result;
+    }
+
+    private Task RequireNobodysAsync(Account former, CancellationToken stop)
+    {
+        if (former.Kind != StoreKind.Dovecot)
+        {
+            return FormerNames.RequireNoLoginAsync(context, former.Name, stop);
+        }
+
+        const string Advice = "Nothing was merged. That store must have a mailbox of its own under the old name: docs/locate.md#a-renamed-user.";
+        return new Namesakes(context, former, access.DoveadmOf(context, former.Node)) { Advice = Advice }.RequireNoneAsync(stop);
     }
 }

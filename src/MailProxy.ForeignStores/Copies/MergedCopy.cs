@@ -23,7 +23,8 @@ internal static class MergedCopy
         await old.MarkAsync(record, old.Since ?? context.Time.GetUtcNow(), stop);
         if (wasLive)
         {
-            await notes.WriteLineAsync($"The mail at {old.Account.Node.Id} is an old copy now.");
+            var whose = old.Account.Name == live.Name ? "" : $" of {old.Account.Name}";
+            await notes.WriteLineAsync($"The mail{whose} at {old.Account.Node.Id} is an old copy now.");
         }
     }
 }

@@ -1,7 +1,7 @@
 namespace MailProxy.ForeignStores.Copies;
 
 /// <summary>Brings files in the format of a backup into a live mailbox, without doubles.</summary>
-/// <param name="user">The canonical name. Mail of other users is passed over.</param>
+/// <param name="user">The canonical name that the files have. Mail of other users is passed over.</param>
 internal sealed class Restore(Account live, string user)
 {
     private Dictionary<UInt128, int> _present = [];
@@ -67,7 +67,7 @@ internal sealed class Restore(Account live, string user)
                     break;
                 case MailboxItem or ScriptsItem:
                     folder = null;
-                    adder.NoteProblem($"mail of another user, {item.OwnerOr("")}, was passed over");
+                    adder.NoteProblem($"mail of another user, {item.OwnerOr("")}, was passed over. For a renamed user, give --old-name");
                     break;
                 case DamagedItem damaged:
                     adder.NoteProblem(damaged.ToString());

@@ -8,6 +8,9 @@ namespace MailProxy.ForeignStores.Deleting;
 /// </summary>
 internal sealed class Namesakes(MoveContext context, Account account, Doveadm doveadm)
 {
+    /// <summary>The end of each refusal.</summary>
+    public string Advice { get; init; } = "Nothing was erased there. To erase that mail, give the name that its user has in the directory.";
+
     /// <exception cref="MoveException">The account's mail is a user's, or that cannot be ruled out.</exception>
     public async Task RequireNoneAsync(CancellationToken stop)
     {
@@ -37,8 +40,7 @@ internal sealed class Namesakes(MoveContext context, Account account, Doveadm do
     private static string LocalPartOf(string name) => name.Split('@')[0];
 
     private MoveException Refusal(string finding) => new(
-        $"The directory does not know the name {PrintableText.Of(account.Name)}, and {account.Node.Id} {finding}. Nothing was erased there. "
-        + "To erase that mail, give the name that its user has in the directory.");
+        $"The directory does not know the name {PrintableText.Of(account.Name)}, and {account.Node.Id} {finding}. {Advice}");
 
     /// <summary>Returns null if Dovecot has no such user.</summary>
     private async Task<string?> FindInboxAsync(string name, CancellationToken stop)

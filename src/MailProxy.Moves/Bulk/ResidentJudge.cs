@@ -29,9 +29,10 @@ internal sealed class ResidentJudge(MoveContext context)
 
     private static Entry Judge(string name, LookupResult found)
     {
+        var advice = $"If the account is closed or renamed, see 'mailproxy locate {ShellWord.Of(name)}'";
         if (found.Outcome != LookupOutcome.Found)
         {
-            return new(null, null, "the directory does not know this user, so nobody can read this mail. If the account is closed, run 'mailproxy user erase'");
+            return new(null, null, $"the directory does not know this user, so nobody can read this mail. {advice}");
         }
 
         if (found.Users.FirstOrDefault(user => user.Name == name) is { } exact)
@@ -41,7 +42,8 @@ internal sealed class ResidentJudge(MoveContext context)
 
         var alike = found.Users.FirstOrDefault(user => name.Contains('@', StringComparison.Ordinal)
             ? user.Name == DomainForm.OtherName(name) : user.Name.StartsWith($"{name}@", StringComparison.Ordinal));
-        return new(alike?.Name, null, "this name is an alias in the directory for other addresses. If it is a user too, add the user to the alias");
+        return new(
+            alike?.Name, null, $"this name is an alias in the directory for other addresses. If it is a user too, add the user to the alias. {advice}");
     }
 
     private async Task<Entry[]> LookUpAsync(IReadOnlyList<string> names, CancellationToken stop)

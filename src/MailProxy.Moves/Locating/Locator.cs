@@ -21,13 +21,6 @@ internal sealed class Locator(MoveContext context, LocateLogins logins)
         return search.Files.Select(found => found.File).ToLookup(file => file.User, StringComparer.OrdinalIgnoreCase);
     }
 
-    /// <summary>Returns the canonical name for a name or an address. A closed account has only the name as typed.</summary>
-    public static async Task<string> NameOfAsync(MoveContext context, string typed, CancellationToken stop)
-    {
-        var isKnown = (await context.LookUpAsync(typed, stop)).Outcome == LookupOutcome.Found;
-        return isKnown ? (await context.FindUserAsync(typed, stop)).Name : PinLedger.Canonical(typed);
-    }
-
     public static StoreMail NotRegistered(string store) => new(store) { Doubt = $"Consul lists no store {store}. If it exists, register it." };
 
     public Look LookFor(string user, DirectoryUser? known, string store, string? route) => new(user, known?.Login?.Name ?? user)
@@ -38,6 +31,28 @@ internal sealed class Locator(MoveContext context, LocateLogins logins)
     /// <summary>They are read once, because a search needs them for each user.</summary>
     public async Task<BlindSpots> FindBlindSpotsAsync(CancellationToken stop) => _blindSpots ??= await BlindSpots.ReadAsync(context, stop);
 
+    /// <summary>Asks every store about a name or an address. An alias stands for its user, unless mail is hidden under it.</summary>
+    public async Task<UserLocation> LocateTypedAsync(string typed, bool pins, CancellationToken stop)
+    {
+        var name = PinLedger.Canonical(typed);
+        var found = await context.LookUpAsync(typed, stop);
+        if (found.Outcome != LookupOutcome.Found)
+        {
+            return await LocateAsync(name, pins, stop);
+        }
+
+        var isAlias = !found.Users.Any(user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+        var former = isAlias ? await LocateAsync(name, pins: false, stop) : null;
+        if (former is { HasFault: true })
+        {
+            return former;
+        }
+
+        var location = await LocateAsync((await context.FindUserAsync(typed, stop)).Name, pins, stop);
+        var hasMergedCopy = former is { Verdict: LocateVerdict.Right } && former.Stores.Any(store => store.HasMail);
+        return hasMergedCopy ? location with { Notes = [.. location.Notes ?? [], former!.Sentence] } : location;
+    }
+
     /// <summary>Asks every store.</summary>
     public Task<UserLocation> LocateAsync(string user, bool pins, CancellationToken stop) =>
         LocateAsync(user, [.. context.Router.Stores.Select(store => new StoreMail(store.Id))], pins, stop);
@@ -47,7 +62,7 @@ internal sealed class Locator(MoveContext context, LocateLogins logins)
     public async Task<UserLocation> LocateAsync(string user, IReadOnlyList<StoreMail> earlier, bool pins, CancellationToken stop)
     {
         var (sighting, pin) = await SightAsync(user, earlier, stop);
-        var location = sighting.Judge();
+        var location = (sighting.IsInDirectory ? sighting : await WithAliasAsync(sighting, stop)).Judge();
 
         // A pin with "moving" belongs to a drain or a rebalance that will come to this user.
         if (!pins || location.PinTo is not { } store || pin?.Moving is not null || ConsulKey.Problem(user) is not null)
@@ -99,6 +114,29 @@ internal sealed class Locator(MoveContext context, LocateLogins logins)
             Move = moves.FirstOrDefault(listing => listing.Move.User == user),
         };
         return (sighting, route?.Pin);
+    }
+
+    // A store may open the user's own mailbox under an alias too. It then shows the same under both names.
+    private async Task<Sighting> WithAliasAsync(Sighting stranger, CancellationToken stop)
+    {
+        if ((await context.LookUpAsync(stranger.User, stop)).Users is not [var owner])
+        {
+            return stranger;
+        }
+
+        var route = await FreshRoute.FindAsync(context, owner.Name, stop);
+        List<StoreMail> stores = [];
+        foreach (var store in stranger.Stores)
+        {
+            var own = store.HasMail ? await AskAsync(store.Store, LookFor(owner.Name, owner, store.Store, route?.Store), stop) : null;
+            var isSame = own is not null && (own.Inbox, own.Live, own.Old, own.Staged) == (store.Inbox, store.Live, store.Old, store.Staged);
+            if (!isSame)
+            {
+                stores.Add(store);
+            }
+        }
+
+        return stranger with { Stores = stores, AliasOf = owner.Name };
     }
 
     private async Task<StoreMail> AskAsync(string store, Look look, CancellationToken stop)

@@ -7,6 +7,9 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
 {
     public bool IsInDirectory { get; init; } = true;
 
+    /// <summary>If the name is no user's: the one user who gets its mail now, or null.</summary>
+    public string? AliasOf { get; init; }
+
     public MoveListing? Move { get; init; }
 
     public BlindSpots BlindSpots { get; init; } = BlindSpots.None;
@@ -37,6 +40,9 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
         var sentence = $"It is not known what {Names(silent)} {(silent.Count == 1 ? "has" : "have")}.";
         return Say(LocateVerdict.Unknown, hasFault ? $"{sentence} By the other stores: {found.Sentence}" : sentence) with { HasFault = hasFault };
     }
+
+    private static string Merge(string user, StoreMail from, bool all) =>
+        $"mailproxy user merge {ShellWord.Of(user)} --from {ShellWord.Of(from.Store)}{(all ? " --all" : "")}";
 
     private static string Names(IEnumerable<string> stores) => string.Join(" and ", stores);
 
@@ -69,17 +75,38 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
 
     private UserLocation JudgeStranger()
     {
-        var keepers = Stores.Where(store => store.HasMail).Select(store => store.Store).ToList();
-        if (keepers.Count == 0)
+        if (!Stores.Any(store => store.HasMail))
         {
             return Say(LocateVerdict.Right, "The directory knows no such user, and no store has mail under this name.");
         }
 
+        var parted = FindParted([.. Stores.Where(store => store.HasLiveMail || store.MergedInto is not null)]);
+        var keepers = Stores.Where(store => HasUnmergedMail(store) || parted.Contains(store)).ToList();
+        var erase = $"mailproxy user erase {Word} --confirm {Word}";
+        if (keepers.Count == 0)
+        {
+            return Say(LocateVerdict.Right, $"The mail under the name {User}, which is no user's, was merged. To remove its old copies: {erase}");
+        }
+
+        var where = Names(keepers.Select(store => store.Store));
+        if (AliasOf is null)
+        {
+            return Say(
+                LocateVerdict.Hidden,
+                $"The directory knows no such user, so nobody can read the mail at {where}. Add the user again, or erase the mail. "
+                + "If the user was renamed, merge it instead: docs/locate.md#a-renamed-user.",
+                erase);
+        }
+
+        var merges = keepers.Select(store => $"{Merge(AliasOf, store, all: parted.Contains(store))} --old-name {Word}");
         return Say(
             LocateVerdict.Hidden,
-            $"The directory knows no such user, so nobody can read the mail at {Names(keepers)}. Add the user again, or erase the mail.",
-            $"mailproxy user erase {Word} --confirm {Word}");
+            $"This name is an alias of {AliasOf} now, who cannot read the mail that it has at {where}. If the user was renamed, merge it. "
+            + "If it was another person's account, erase it instead: docs/locate.md#erase.",
+            [.. merges]);
     }
+
+    private static bool HasUnmergedMail(StoreMail store) => store.HasLiveMail || store.Late > 0 || store.Staged is { IsEmpty: false };
 
     private UserLocation? JudgeUnmerged()
     {
@@ -172,7 +199,7 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
 
     private UserLocation JudgeLeftovers(StoreMail routed)
     {
-        var parted = FindParted(routed);
+        var parted = FindParted(routed.Live is null ? [] : [routed]);
         var late = OldCopies.Where(store => store.Late > 0).Except(parted).ToList();
         if (!routed.HasLiveMail && !OldCopies.Any())
         {
@@ -199,15 +226,10 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
     }
 
     // An old copy is accounted for if the live mailbox has gone on from it, or another old copy that is accounted for.
-    private List<StoreMail> FindParted(StoreMail live)
+    private List<StoreMail> FindParted(List<StoreMail> live)
     {
-        var parted = OldCopies.ToList();
-        if (live.Live is null)
-        {
-            return parted;
-        }
-
-        var successors = new Queue<StoreMail>([live]);
+        var parted = OldCopies.Except(live).ToList();
+        var successors = new Queue<StoreMail>(live);
         while (successors.TryDequeue(out var next))
         {
             foreach (var old in parted.FindAll(old => Continues(next, old)))
@@ -220,7 +242,7 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
         return parted;
     }
 
-    private string Merge(StoreMail from, bool all) => $"mailproxy user merge {Word} --from {ShellWord.Of(from.Store)}{(all ? " --all" : "")}";
+    private string Merge(StoreMail from, bool all) => Merge(User, from, all);
 
     private string Serve(StoreMail store) => $"mailproxy user serve {Word} {ShellWord.Of(store.Store)}";
 

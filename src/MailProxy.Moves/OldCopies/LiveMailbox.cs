@@ -26,24 +26,26 @@ internal sealed record LiveMailbox(string User, StoreNode Store, bool IsHeld)
     /// <param name="server">The user's server at that store, or null for the usual one.</param>
     public UserCopies With(MoveContext context, string old, string? server)
     {
-        if (old == Store.Id)
-        {
-            throw new MoveException($"{User} lives at {old}, so the mail there is no old copy. See: mailproxy route {ShellWord.Of(User)}");
-        }
-
+        RequireOther(old);
         RequireOnline(context, old);
         return new(User, context.ServerOf(old, User, server), Store);
     }
 
     /// <summary>The same for a merge, which may read a store that is set offline: <c>stores remove</c> demands that state.</summary>
-    public UserCopies ForMerge(MoveContext context, string old)
+    /// <param name="oldName">The name that a renamed user has there, or null.</param>
+    public UserCopies ForMerge(MoveContext context, string old, string? oldName)
     {
         if (context.NodeOf(old) is not { IsSetOffline: true })
         {
-            return With(context, context.RequireStore(old).Id, null);
+            context.RequireStore(old);
         }
 
-        return new(User, context.ServerOf(old, User, null), Store);
+        if (oldName is null)
+        {
+            RequireOther(old);
+        }
+
+        return new(User, context.ServerOf(old, oldName ?? User, null), Store) { OldName = oldName };
     }
 
     /// <summary>Throws if the route has changed. A pin that is set by hand, or by an older version's move, heeds no lock.</summary>
@@ -63,6 +65,14 @@ internal sealed record LiveMailbox(string User, StoreNode Store, bool IsHeld)
         if (context.NodeOf(store) is { State: StoreState.Offline } node)
         {
             throw new MoveException($"{store} is offline ({node.StateDetail}).");
+        }
+    }
+
+    private void RequireOther(string old)
+    {
+        if (old == Store.Id)
+        {
+            throw new MoveException($"{User} lives at {old}, so the mail there is no old copy. See: mailproxy route {ShellWord.Of(User)}");
         }
     }
 }

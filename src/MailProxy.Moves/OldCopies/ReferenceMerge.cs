@@ -7,7 +7,8 @@ internal sealed class ReferenceMerge(MoveContext context, UserCopies copies, Tex
 {
     private const int LeaseSeconds = 30;
 
-    private string User => copies.User;
+    // The name at the source.
+    private string User => copies.OldName ?? copies.User;
 
     private StoreNode Source => copies.Old;
 
@@ -23,7 +24,7 @@ internal sealed class ReferenceMerge(MoveContext context, UserCopies copies, Tex
 
         var before = await ReadHeadAsync(stop);
         var mail = new ReferenceCopies(context, Source).ReadAsync(User, stop);
-        var result = (await context.Foreign.RestoreAsync(context, User, copies.Live, [mail], stop))[0];
+        var result = (await context.Foreign.RestoreAsync(context, copies.User, User, copies.Live, [mail], stop))[0];
         var hasOwnMail = state is { HasMail: true, HasOnlyEmptyMailboxes: false };
         if (result.Problems.Count > 0 || result is { Added: 0, Present: 0 } || !hasOwnMail)
         {
@@ -31,9 +32,10 @@ internal sealed class ReferenceMerge(MoveContext context, UserCopies copies, Tex
         }
 
         // If the routes lead to an old copy, the source must stay as it is, or no store would serve the user.
-        var look = new Look(User, (await context.FindUserAsync(User, stop)).Login?.Name ?? User) { MayLogIn = true, Server = copies.Live.Server };
+        var known = await context.FindUserAsync(copies.User, stop);
+        var look = new Look(known.Name, known.Login?.Name ?? known.Name) { MayLogIn = true, Server = copies.Live.Server };
         var live = (await context.CopiesAt(copies.Live).LookAsync([look], stop))[0];
-        if (live is not { Live: not null, Inbox: { } inbox } || await IsSameStoreAsync(state, stop))
+        if (live is not { Live: not null, Inbox: { } inbox } || (copies.OldName is null && await IsSameStoreAsync(state, stop)))
         {
             return result;
         }
@@ -66,10 +68,15 @@ internal sealed class ReferenceMerge(MoveContext context, UserCopies copies, Tex
             return false;
         }
 
+        // No store serves an old name. So its fence names the new one, and has no ports for a referral.
+        var target = copies.OldName is null
+            ? StoreApiMover.FenceTargetOf(copies.Live)
+            : new FenceTarget(copies.User, copies.Live.Address, null, null, null);
+
         // The UIDs were not copied, so they cannot show what the user deletes from now on.
-        var request = new FenceRequest(move, held.Hold!, StoreApiMover.FenceTargetOf(copies.Live), HasGaps: true);
+        var request = new FenceRequest(move, held.Hold!, target, HasGaps: true);
         await AskAsync(client => client.FenceAsync(User, request, stop));
-        await notes.WriteLineAsync($"The mail at {Source.Id} is an old copy now.");
+        await notes.WriteLineAsync($"The mail{(copies.OldName is null ? "" : $" of {User}")} at {Source.Id} is an old copy now.");
         return true;
     }
 

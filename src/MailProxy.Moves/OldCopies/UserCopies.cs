@@ -4,4 +4,8 @@ namespace MailProxy.Moves.OldCopies;
 /// <param name="User">The canonical name.</param>
 /// <param name="Old">The store that does not serve the user.</param>
 /// <param name="Live">The store to which the routes lead.</param>
-internal sealed record UserCopies(string User, StoreNode Old, StoreNode Live);
+internal sealed record UserCopies(string User, StoreNode Old, StoreNode Live)
+{
+    /// <summary>For a merge: the name that a renamed user has at <see cref="Old"/>, which may then be the live store too.</summary>
+    public string? OldName { get; init; }
+}

@@ -1,5 +1,4 @@
 using MailProxy.Moves.Locating;
-using MailProxy.Routing;
 
 namespace MailProxy.Moves.OldCopies;
 
@@ -16,7 +15,7 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
 
         // An address is not resolved: a closed account's name may be an alias of somebody else by now.
         var user = PinLedger.Canonical(name);
-        RequirePlainName(user);
+        FormerNames.RequirePlain(user);
         await RequireClosedAsync(user, stop);
         await using var lease = await context.Moves.Locks.TakeAsync(user, context.Operator, report.CopierOutput, stop);
         var found = await new Locator(context, LocateLogins.Nowhere).SightAsync(user, stop);
@@ -46,22 +45,11 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
         return end.Done ? 0 : 1;
     }
 
-    // Dovecot may put a name into a path, and doveadm takes * and ? for wildcards. Either could reach another user's mail.
-    private static void RequirePlainName(string user)
-    {
-        if (user.AsSpan().ContainsAny('/', '*', '?') || ConsulKey.Problem(user) is not null)
-        {
-            throw new MoveException(
-                $"A store may take '{PrintableText.Of(user)}' for a path or a pattern, so nothing was erased. Give one user's name. "
-                + "If this is one, delete its mail at the store itself.");
-        }
-    }
-
     private async Task RequireClosedAsync(string user, CancellationToken stop)
     {
         if (await context.RereadAsync(user, stop) is null)
         {
-            await RequireNoNamesakeAsync(user, stop);
+            await FormerNames.RequireNoNamesakeAsync(context, user, stop);
             if ((await context.LookUpAsync(user, stop)).Users is [var owner, ..])
             {
                 await report.CopierOutput.WriteLineAsync($"{user} is no user's name, but an address of {owner.Name}, whose mail stays.");
@@ -75,23 +63,6 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
         {
             throw new MoveException(
                 $"{user} can still log in, so nothing was erased. Disable the account in the directory, or run: mailproxy user lock {ShellWord.Of(user)}");
-        }
-    }
-
-    // A Dovecot may know its users without their domain, and would then open a user's mail under this name.
-    private async Task RequireNoNamesakeAsync(string name, CancellationToken stop)
-    {
-        if (name.Contains('@', StringComparison.Ordinal))
-        {
-            return;
-        }
-
-        const string Advice = "Nothing was erased. Give the whole name, with its domain.";
-        var everybody = await context.ListDirectoryAsync(stop)
-            ?? throw new MoveException($"'{name}' has no domain, and the directory cannot list whose name it may be. {Advice}");
-        if (everybody.FirstOrDefault(user => user.StartsWith($"{name}@", StringComparison.Ordinal)) is { } namesake)
-        {
-            throw new MoveException($"'{name}' has no domain, and a store may take it for {namesake}. {Advice}");
         }
     }
 

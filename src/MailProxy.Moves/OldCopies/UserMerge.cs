@@ -3,11 +3,13 @@ using MailProxy.Routing;
 namespace MailProxy.Moves.OldCopies;
 
 /// <summary>Runs <c>user merge</c> and <c>set-aside restore</c>, which add what the live mailbox lacks. Each returns the exit code.</summary>
-internal sealed class UserMerge(MoveContext context, CommandReport report)
+/// <param name="typedOldName">The name under which a renamed user had the mail, or null.</param>
+internal sealed class UserMerge(MoveContext context, string? typedOldName, CommandReport report)
 {
     private readonly List<MergeResult> _results = [];
     private readonly List<string> _restored = [];
     private readonly List<string> _problems = [];
+    private string? _oldName;
 
     public Task<int> MergeAsync(string name, string from, bool all, CancellationToken stop) =>
         RunAsync(name, live => MergeAsync(live, from, all, stop), stop);
@@ -15,7 +17,7 @@ internal sealed class UserMerge(MoveContext context, CommandReport report)
     /// <param name="named">The name or path of one file, or null for all files of the user.</param>
     /// <param name="mayReadAnyFile">False if only listed files may be read, as for a client of the admin API.</param>
     public Task<int> RestoreAsync(string name, string? named, bool mayReadAnyFile, CancellationToken stop) =>
-        RunAsync(name, live => RestoreAsync(live, named, mayReadAnyFile, stop), stop);
+        RunAsync(name, live => RestoreAsync(live, name, named, mayReadAnyFile, stop), stop);
 
     private static string PlaceOf(SetAsideFile file) => PrintableText.Of($"{file.Machine}:{file.Path}", int.MaxValue);
 
@@ -42,7 +44,9 @@ internal sealed class UserMerge(MoveContext context, CommandReport report)
     {
         await context.StartAsync(stop);
         var user = (await context.FindUserAsync(name, stop)).Name;
-        await using var lease = await context.Moves.Locks.TakeAsync(user, context.Operator, report.CopierOutput, stop);
+        _oldName = typedOldName is null ? null : await FormerNames.RequireUnusedAsync(context, typedOldName, stop);
+        await using var lease = await TakeLockAsync(user, stop);
+        await using var oldLease = _oldName is null ? null : await TakeLockAsync(_oldName, stop);
         var live = await LiveMailbox.FindAsync(context, user, null, stop);
         await add(live);
 
@@ -59,26 +63,46 @@ internal sealed class UserMerge(MoveContext context, CommandReport report)
         return end.Done ? 0 : 1;
     }
 
+    private Task<ConsulLease> TakeLockAsync(string user, CancellationToken stop) =>
+        context.Moves.Locks.TakeAsync(user, context.Operator, report.CopierOutput, stop);
+
     private async Task MergeAsync(LiveMailbox live, string from, bool all, CancellationToken stop)
     {
-        var copies = live.ForMerge(context, from);
+        if (_oldName is not null && (await context.Moves.ListAsync(stop)).FirstOrDefault(one => one.Move.User == _oldName) is { } move)
+        {
+            throw MoveLedger.AlreadyMoving(move);
+        }
+
+        var copies = live.ForMerge(context, from, _oldName);
         Task RequireRouteAsync(CancellationToken cancel) => live.RequireRouteAsync(context, cancel);
         var result = await context.CopiesAt(copies.Old).MergeAsync(copies, all, RequireRouteAsync, report.CopierOutput, stop);
         if (result is null)
         {
             await report.CopierOutput.WriteLineAsync(
-                $"{copies.Old.Id} has taken no mail for {copies.User} since the move. To add what the live mailbox has lost or deleted since, give --all.");
+                $"{copies.Old.Id} has taken no mail for {_oldName ?? live.User} since the move. To add what the live mailbox has lost or deleted since, give --all.");
             return;
         }
 
         _results.Add(result);
         _problems.AddRange(result.Problems);
+        if (_oldName is not null && result is { Added: 0, Present: 0, Problems.Count: 0 })
+        {
+            report.Say($"{from} has nothing to add under the name {_oldName}. See: mailproxy locate {ShellWord.Of(_oldName)}");
+        }
     }
 
-    private async Task RestoreAsync(LiveMailbox live, string? named, bool mayReadAnyFile, CancellationToken stop)
+    private async Task RestoreAsync(LiveMailbox live, string typed, string? named, bool mayReadAnyFile, CancellationToken stop)
     {
         var search = await SetAsideSearch.RunAsync(context, context.Router.Stores, stop);
-        var files = named is null ? search.Of(live.User) : [Choose(search, live.User, named, mayReadAnyFile)];
+        var owner = _oldName ?? live.User;
+        var files = named is null ? search.Of(owner) : [Choose(search, owner, named, mayReadAnyFile)];
+        if (named is null && _oldName is null && search.Of(typed).Except(files).Any())
+        {
+            _problems.Add(
+                $"{typed} is an address of {live.User}, and has files of its own. If this is the user's old name, "
+                + $"run: mailproxy set-aside restore {ShellWord.Of(live.User)} --old-name {ShellWord.Of(typed)}");
+        }
+
         if (named is null)
         {
             _problems.AddRange(search.NotAsked);
@@ -92,18 +116,18 @@ internal sealed class UserMerge(MoveContext context, CommandReport report)
         var readable = files.Where(found => !found.IsElsewhere).ToList();
         if (readable.Count == 0)
         {
-            report.Say($"No set-aside file of {live.User} was found here or at the stores.");
+            report.Say($"No set-aside file of {owner} was found here or at the stores.");
             return;
         }
 
         var mail = readable.ConvertAll(found => found.ReadAsync(stop));
-        _results.AddRange(await context.Foreign.RestoreAsync(context, live.User, live.Store, mail, stop));
+        _results.AddRange(await context.Foreign.RestoreAsync(context, live.User, owner, live.Store, mail, stop));
 
         // Mail that went to a store which the user has left meanwhile is not restored.
         await live.RequireRouteAsync(context, stop);
         foreach (var (found, result) in readable.Zip(_results))
         {
-            await NoteAsync(live.User, found, result, stop);
+            await NoteAsync(owner, found, result, stop);
         }
     }
 

@@ -8,8 +8,9 @@ internal interface IForeignStores
     IStoreCopies CopiesAt(MoveContext context, StoreNode store);
 
     /// <summary>Adds the user's items that the live mailbox lacks, at any kind of store. Returns a result for each file.</summary>
+    /// <param name="owner">The name that the items have. It is the user's, or the old one of a renamed user.</param>
     Task<IReadOnlyList<MergeResult>> RestoreAsync(
-        MoveContext context, string user, StoreNode live, IReadOnlyList<IAsyncEnumerable<MailItem>> files, CancellationToken stop);
+        MoveContext context, string user, string owner, StoreNode live, IReadOnlyList<IAsyncEnumerable<MailItem>> files, CancellationToken stop);
 
     /// <param name="output">Gets what the operator must know, such as what will not be kept.</param>
     IStoreMover MoverFor(MoveContext context, MoveSettings settings, TextWriter output);

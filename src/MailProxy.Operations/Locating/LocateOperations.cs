@@ -57,7 +57,7 @@ internal static class LocateOperations
         };
         if (request.User is { } name)
         {
-            var location = await locator.LocateAsync(await Locator.NameOfAsync(context, name, stop), request.Pin, stop);
+            var location = await locator.LocateTypedAsync(name, request.Pin, stop);
             report.Tell(LocationText.Of(location), location);
             return location.Verdict == LocateVerdict.Right ? 0 : 1;
         }

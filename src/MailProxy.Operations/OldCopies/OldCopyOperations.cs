@@ -16,10 +16,10 @@ internal static class OldCopyOperations
     }
 
     public static Task<Ended> MergeAsync(OperationCall call, MergeUserRequest request) =>
-        AddAsync(call, merge => merge.MergeAsync(request.User, request.From!, request.All, call.Stop));
+        AddAsync(call, request.OldName, merge => merge.MergeAsync(request.User, request.From!, request.All, call.Stop));
 
     public static Task<Ended> RestoreAsync(OperationCall call, RestoreSetAsideRequest request) =>
-        AddAsync(call, merge => merge.RestoreAsync(request.User, request.File, mayReadAnyFile: call.IsInTerminal, call.Stop));
+        AddAsync(call, request.OldName, merge => merge.RestoreAsync(request.User, request.File, mayReadAnyFile: call.IsInTerminal, call.Stop));
 
     public static Task<Ended> EraseAsync(OperationCall call, EraseUserRequest request)
     {
@@ -54,10 +54,10 @@ internal static class OldCopyOperations
         return RunAsync(call, report, context => run(new(context, isDryRun, report)));
     }
 
-    private static Task<Ended> AddAsync(OperationCall call, Func<UserMerge, Task<int>> run)
+    private static Task<Ended> AddAsync(OperationCall call, string? oldName, Func<UserMerge, Task<int>> run)
     {
         var report = new MoveReport(MoveOperations.OutputOf(call));
-        return RunAsync(call, report, context => run(new(context, report)));
+        return RunAsync(call, report, context => run(new(context, oldName, report)));
     }
 
     /// <summary>Runs a command that may be interrupted and repeated.</summary>

@@ -28,6 +28,9 @@ public sealed record MergeUserRequest : OldCopyRequest
     [Option("Also add what a move has copied before. This brings back mail that the user has deleted since.")]
     public bool All { get; init; }
 
+    [Option("For a renamed user: add the mail that STORE has under this name, which must be no user's any more.", Placeholder = "NAME")]
+    public string? OldName { get; init; }
+
     internal override string? Problem() => string.IsNullOrEmpty(From) ? "Name the store whose mail is added: --from STORE." : null;
 }
 
@@ -50,4 +53,7 @@ public sealed record RestoreSetAsideRequest : OldCopyRequest
 
     [Option("Only this file of 'mailproxy set-aside'. Without --api, also the path of a copy.", Placeholder = "NAME_OR_PATH")]
     public string? File { get; init; }
+
+    [Option("For a renamed user: restore the files of this name, which must be no user's any more.", Placeholder = "NAME")]
+    public string? OldName { get; init; }
 }
