@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.OtherStores;
 
-/// <summary>The short form of <c>tests/sites/moving-in</c>.</summary>
+/// <summary>The short forms of <c>tests/sites/moving-in</c> and <c>tests/sites/migration</c>.</summary>
 [Collection(nameof(MoveChaosCollection))]
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class MovingInTests
@@ -15,7 +15,12 @@ public sealed class MovingInTests
     [Theory]
     [InlineData("--mailboxes 1 --ways courier:2.4 cyrus:reference 2.4:2.3")]
     [InlineData("--faults")]
-    public async Task Mailboxes_of_real_old_servers_arrive_or_the_dry_run_says_why_not(string options)
+    public Task Mailboxes_of_real_old_servers_arrive_or_the_dry_run_says_why_not(string options) => RunAsync("moving-in", options);
+
+    [Theory, InlineData("ordinary"), InlineData("public_folders"), InlineData("rename")]
+    public Task The_commands_of_the_manual_are_enough(string options) => RunAsync("migration", options);
+
+    private static async Task RunAsync(string name, string options)
     {
         ForeignProgram.Require("dovecot", "python3", "openssl", "unshare", "ip");
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
@@ -23,7 +28,7 @@ public sealed class MovingInTests
         Assert.SkipUnless(
             Array.TrueForAll(["debian-13", "cyrus", "courier"], name => System.IO.Directory.Exists(ShippedFile.Path("TestResults", name, "usr"))),
             "needs Dovecot 2.4, Cyrus and Courier from tests/install");
-        var start = new ProcessStartInfo(ShippedFile.Path("tests", "sites", "moving-in"), options.Split(' '));
+        var start = new ProcessStartInfo(ShippedFile.Path("tests", "sites", name), options.Split(' '));
         start.Environment["CONSUL_BINARY"] = ConsulProcess.Binary;
 
         await using var script = new WatchedProcess(start);

@@ -7,6 +7,7 @@ import ssl
 from dataclasses import dataclass
 from datetime import datetime
 
+from rigs.checks import require
 from rigs.site import MASTER_PASSWORD, MASTER_USER, PASSWORD
 from rigs.waiting import TIMEOUT_SECONDS
 
@@ -119,6 +120,23 @@ class Imap(imaplib.IMAP4_SSL):
                 validity = int(self.response("UIDVALIDITY")[1][-1])
                 folders[name] = Folder(validity, name in subscribed, self.read_messages() if count else {})
         return folders
+
+
+def fill(user, address, folders, size=0):
+    """Appends a message for each subject of each folder, with a body of about this size."""
+    body = ("x" * 78 + "\r\n") * (1 + size // 80)
+    with Imap(user, address) as imap:
+        for folder, texts in folders.items():
+            imap.ask("CREATE", folder)
+            for text in texts:
+                require(imap.put(folder, f"Subject: {text}\r\n\r\n{body}".encode()), f"{user} cannot append to {folder}")
+
+
+def subjects(user, address="127.0.0.1"):
+    """Returns the subjects in each folder that has mail."""
+    with Imap(user, address) as imap:
+        folders = imap.read_folders()
+    return {name: [one.content.split()[1].decode() for one in folder.messages.values()] for name, folder in folders.items() if folder.messages}
 
 
 def put_script(user, address, name, text):

@@ -8,7 +8,9 @@ import smtplib
 import subprocess
 
 from rigs import courier, cyrus, dovecot
+from rigs.checks import require
 from rigs.consul import LOCAL_AGENT, running_consul
+from rigs.ports import listens
 from rigs.program import tested_command
 from rigs.site import MASTER_PASSWORD, MASTER_USER, PASSWORD, PORTS, Site
 from rigs.waiting import TIMEOUT_SECONDS, wait_for
@@ -27,6 +29,7 @@ class MovingSite(Site):
         self.write("users.json", json.dumps({
             "domains": sorted({user.split("@")[1] for user in self.users}),
             "users": [{"name": user, "password": "{PLAIN}" + PASSWORD} for user in self.users]}))
+        self.write("admin.token", "t" * 32, 0o600)
         self.write("proxy.json", json.dumps({
             "Node": {"Name": "proxy-1", "HostName": "localhost"},
             "Rehearsal": "0s",
@@ -34,6 +37,7 @@ class MovingSite(Site):
             "Listeners": [{"Protocol": "imap", "Address": "127.0.0.1", "Port": 993, "Tls": "implicit"},
                           {"Protocol": "pop3", "Address": "127.0.0.1", "Port": 995, "Tls": "implicit"},
                           {"Protocol": "mx", "Address": "127.0.0.1", "Port": 25, "Tls": "none"}],
+            "Admin": {"Port": 8083, "TokenFile": "admin.token", "AuditFile": "proxy.audit"},
             "Directory": {"Provider": "file", "File": {"Path": "users.json"}},
             "Stores": {"Login": "master", "MasterUser": MASTER_USER, "MasterPasswordFile": "master.password",
                        "Tls": {"Authorities": "ca.crt", "ClientCertificate": "client.crt", "ClientKey": "client.key"}}}))
@@ -48,15 +52,28 @@ class MovingSite(Site):
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         return done.returncode, done.stdout
 
+    def follow(self, command):
+        """Runs a command as the manual prints it. It must succeed."""
+        code, output = self.run(*command.split()[1:])
+        require(code == 0, f"{command}: exit code {code}: {output}")
+        return output
+
+    def way_into(self, name, version):
+        """Returns the words that run a command beside a Dovecot."""
+        return [*self.inside(name), "chroot", str(dovecot.SYSTEMS[version])]
+
     def deliver(self, user, content):
         with smtplib.SMTP("127.0.0.1", 25, "client.example.net", TIMEOUT_SECONDS) as mx:
             mx.sendmail("a@example.net", user, content)
 
-    def dovecot(self, name, version, more=""):
+    def dovecot(self, name, version, more="", registers=True):
         """Starts or restarts a Dovecot with the lines of its page, and these. Its mail is in NAME/vmail."""
         lines = dovecot.manual_lines(version).replace("192.0.2.11 192.0.2.12", self.own_address)
         dovecot.start_by_manual(self, name, lines + more, version)
-        self.register(name, PORTS | dovecot.DOVEADM_PORTS | {"login": "master"})
+        for port in 993, *map(int, dovecot.DOVEADM_PORTS.values()):
+            wait_for(f"port {port} of {name}", lambda port=port: listens(port, self.address_of(name)))
+        if registers:
+            self.register(name, PORTS | dovecot.DOVEADM_PORTS | {"login": "master"})
 
     def cyrus(self, name, more=""):
         """Starts the Cyrus of docs/stores.md. The proxies' account also gets a password, for imapc."""
