@@ -131,6 +131,11 @@ internal sealed class Review
         }
 
         await ReadAtBothAsync(Going, stop);
+
+        // lazy_expunge keeps what a pass has deleted, under a new GUID. The original was paired by its own, and so not read.
+        var read = Present.Select(mail => mail.Digest).ToHashSet();
+        var sizes = Going.Where(mail => !read.Contains(mail.Digest)).Select(mail => mail.Message.Size).ToHashSet();
+        await Live.DigestAsync(Present.Where(mail => sizes.Contains(mail.Message.Size)), stop);
     }
 
     private Task ReadAtBothAsync(List<Mail> copied, CancellationToken stop)
