@@ -31,6 +31,7 @@ jobs:
           - sites/differential
           - sites/existing-sites
           - sites/moving-in
+          - sites/migration
           - sites/dovecot-2.4
           - deployment/kubernetes
           - deployment/bare-debian

@@ -17,7 +17,7 @@ public sealed class MovingInTests
     [InlineData("--faults")]
     public Task Mailboxes_of_real_old_servers_arrive_or_the_dry_run_says_why_not(string options) => RunAsync("moving-in", options);
 
-    [Theory, InlineData("ordinary"), InlineData("public_folders"), InlineData("rename")]
+    [Theory, InlineData("ordinary --users 4"), InlineData("public_folders"), InlineData("rename")]
     public Task The_commands_of_the_manual_are_enough(string options) => RunAsync("migration", options);
 
     private static async Task RunAsync(string name, string options)
