@@ -3,13 +3,13 @@ using MailProxy.Testing;
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
 /// <summary>
-/// Makes a dovecot.conf (2.3) of the manual's or Debian's lines. It changes only paths, addresses and users.
+/// Makes a dovecot.conf of the manual's or Debian's lines. It changes only paths, addresses and users.
 /// Any other setting must come from the test's options.
 /// </summary>
 internal static class DovecotConfiguration
 {
+    public const string PrintedProxies = "192.0.2.11 192.0.2.12";
     private const string Page = "dovecot.md";
-    private const string PrintedProxies = "192.0.2.11 192.0.2.12";
     private const string Package = "/usr/share/dovecot";
 
     private static readonly (string Service, string Name, int Offset, bool IsTls)[] Listeners =
@@ -29,14 +29,18 @@ internal static class DovecotConfiguration
     {
         var start = options.Setup switch
         {
+            DovecotSetup.Manual when options.Is24 => Dovecot24.Manual(options, group),
             DovecotSetup.Manual => Manual(options, group),
             DovecotSetup.Debian => Debian(options),
             _ => "!include /etc/dovecot/dovecot.conf",
         };
 
-        // The plugins come first, because a section "protocol" copies the list as it is at that line.
+        // In 2.3, a section "protocol" copies the list of plugins as it is at that line. So they come first, and IMAP's last.
+        var (first, settings, last) = options.Is24
+            ? ("", string.Concat(options.Plugins.Select(Dovecot24.Lines)), "")
+            : PluginLines(options.Plugins);
         return $"""
-            {string.Join('\n', options.Plugins.Select(plugin => $"mail_plugins = $mail_plugins {plugin.Name}"))}
+            {first}
             {start}
             base_dir = {options.Path("run")}
             state_dir = {options.Path("state")}
@@ -48,8 +52,9 @@ internal static class DovecotConfiguration
             {(options.FirstPort == DovecotOptions.StandardPorts ? "" : Ports(options))}
             {(options.TakesProxyHeader ? ProxyHeader() : "")}
             {Tls(options.Tls)}
-            {(options.Plugins.Count == 0 ? "" : PluginSettings(options.Plugins))}
+            {settings}
             {options.More}
+            {last}
 
             """;
     }
@@ -131,14 +136,14 @@ internal static class DovecotConfiguration
         _ => "ssl = required",
     };
 
-    private static string PluginSettings(IReadOnlyList<DovecotPlugin> plugins) => $$"""
-        protocol imap {
-          mail_plugins = $mail_plugins {{string.Join(' ', plugins.Select(plugin => $"imap_{plugin.Name}"))}}
-        }
-        plugin {
-        {{string.Join('\n', plugins.Select(plugin => plugin.Setting))}}
-        }
-        """;
+    private static (string First, string Settings, string Last) PluginLines(IReadOnlyList<DovecotPlugin> plugins)
+    {
+        var forImap = plugins.Where(plugin => plugin.HasImapPart);
+        return (
+            string.Concat(plugins.Select(plugin => $"mail_plugins = $mail_plugins {plugin.Name}\n")),
+            string.Concat(plugins.Select(plugin => $"plugin {{\n{plugin.Setting}\n}}\n")),
+            string.Concat(forImap.Select(plugin => $"protocol imap {{\n  mail_plugins = $mail_plugins imap_{plugin.Name}\n}}\n")));
+    }
 
     private static string WithoutRoot(string group)
     {

@@ -54,7 +54,8 @@ internal sealed class DovecotServer(DovecotOptions options) : IAsyncDisposable
         var system = options.Setup == DovecotSetup.ManualWithCommands
             ? Namespaces.NewSystem(options.Folder, DovecotConfiguration.ManualCommands(options))
             : [];
-        string[] command = [.. Within, .. system, Programs.Find("dovecot")!, "-F", "-c", options.File];
+        var dovecot = options.Is24 ? Dovecot24.Command(Path.GetDirectoryName(options.Folder)!) : [Programs.Find("dovecot")!];
+        string[] command = [.. Within, .. system, .. dovecot, "-F", "-c", options.File];
         Process = new WatchedProcess(new ProcessStartInfo(command[0], command[1..]));
         await Process.SeeAsync("starting up for");
     }

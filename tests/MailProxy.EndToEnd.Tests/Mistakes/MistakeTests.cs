@@ -15,12 +15,14 @@ public sealed class MistakeTests(ITestOutputHelper output)
     {
         Assert.SkipUnless(
             ConsulProcess.Binary is not null && Programs.Has("dovecot") && File.Exists(DovecotOptions.SieveProgram), "needs a real Consul and Dovecot");
+        Assert.SkipUnless(Dovecot24.CanRun, "needs root, and Dovecot 2.4 from tests/install");
         var trial = new Trial(site => new RealWorld(site), output.WriteLine)
         {
             Orders = 1,
             Steps = 10,
             Seed = 26, // It has both kinds of store, and loses mail without the gates.
             Shorten = 0,
+            IsReal = true,
             AtOnce = Math.Min(2 * Environment.ProcessorCount, 8),
         };
 

@@ -7,9 +7,12 @@ namespace MailProxy.EndToEnd.Tests.Mistakes;
 /// <summary>A command in its own process. The seed gives its moments only roughly.</summary>
 /// <param name="tellsSteps">True if it prints a line for each step.</param>
 /// <param name="hasLock">Tells when it has begun its work. A moment before that would hit only the start of .NET.</param>
-internal sealed class RealCommand(MailProxyProcess process, bool tellsSteps, Func<Task<bool>> hasLock) : ICommand
+/// <param name="whileWaiting">Is called again and again while the test waits for the command.</param>
+internal sealed class RealCommand(MailProxyProcess process, bool tellsSteps, Func<Task<bool>> hasLock, Action whileWaiting) : ICommand
 {
     private const int StepsOfMove = 7;
+
+    public bool HasExited => process.HasExited;
 
     private int Lines => process.StandardOutput.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length;
 
@@ -18,12 +21,12 @@ internal sealed class RealCommand(MailProxyProcess process, bool tellsSteps, Fun
         if (tellsSteps)
         {
             var (step, rest) = Math.DivRem(moment * StepsOfMove, 100);
-            await Eventually.TrueAsync(() => process.HasExited || Lines > step, () => process.Output);
+            await Eventually.TrueAsync(() => process.HasExited || Lines > step, () => process.Output, whileWaiting);
             await Pace.PauseAsync(rest);
         }
         else
         {
-            await Eventually.TrueAsync(async () => process.HasExited || await hasLock(), () => process.Output, everyMilliseconds: 50);
+            await Eventually.TrueAsync(async () => process.HasExited || await hasLock(), () => process.Output, whileWaiting, everyMilliseconds: 50);
             await Pace.PauseAsync(moment * moment / 8);
         }
 
@@ -34,14 +37,15 @@ internal sealed class RealCommand(MailProxyProcess process, bool tellsSteps, Fun
     {
         var lines = Lines;
         Send(Signals.Continue);
-        await Eventually.TrueAsync(() => process.HasExited || (tellsSteps && Lines > lines), () => process.Output);
+        await Eventually.TrueAsync(() => process.HasExited || (tellsSteps && Lines > lines), () => process.Output, whileWaiting);
         return Send(Signals.Stop);
     }
 
     public async Task<(int Exit, string Output)> RunToEndAsync()
     {
         Send(Signals.Continue);
-        return (await process.ExitAsync(TimeSpan.FromMinutes(5)), process.Output);
+        await Eventually.TrueAsync(() => process.HasExited, () => process.Output, whileWaiting, 50, TimeSpan.FromMinutes(5));
+        return (await process.ExitAsync(), process.Output);
     }
 
     public async Task<string> KillAsync()

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.Installed;
 using MailProxy.EndToEnd.Tests.Rig;
@@ -10,7 +11,11 @@ namespace MailProxy.EndToEnd.Tests.Mistakes;
 internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : RealStore(store.Id, disk), IAsyncDisposable
 {
     private readonly int _first = PortBase.FindForDovecot();
+    private readonly Dictionary<string, (string Fingerprint, List<string> Ids)> _lastRead = [];
+    private Feature _features = store.Features;
     private Dictionary<string, string> _meta = [];
+    private SiteFiles _files = null!;
+    private int? _imapcPort;
     private DovecotServer? _server;
 
     public override int ImapsPort => _first + 93;
@@ -18,71 +23,48 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
     /// <summary>Settings that come after all others.</summary>
     public string More { get; set; } = "";
 
+    /// <summary>If set, the store is registered with the ports of relays.</summary>
+    public RelayedNetwork? Network { get; init; }
+
+    public DovecotDisk Files { get; } = new(disk, store.Server);
+
+    /// <summary>The ports on which it listens, by their keys in the registration.</summary>
+    public Dictionary<string, int> Ports { get; } = [];
+
+    public IReadOnlyDictionary<string, string> Meta => _meta;
+
+    private bool HasPublicFolder => flaw == Flaw.PublicFolder || store.Has(Feature.PublicNamespace);
+
+    private string Key => $"{Disk}-crypt";
+
     public async Task InstallAsync(SiteFiles files, GuardedConsul consul, RealStore? imapcHost)
     {
-        var ports = new Dictionary<string, int> { ["imap"] = _first + 43, ["pop3"] = _first + 10, ["lmtp"] = _first + 24, ["sieve"] = _first + 41 };
-        var moving = PageBlock.Read("moving-in.md", "Prepare a new Dovecot");
-        var location = store.Server == Server.Mdbox ? $"mdbox:{Disk}/%u/mdbox" : $"maildir:{Disk}/%u/Maildir";
-        var homes = Disk;
-        if (flaw == Flaw.OneFolder)
+        await InstallAsync(files, imapcHost);
+        await RegisterAsync(consul);
+    }
+
+    /// <summary>Starts it without a registration.</summary>
+    public async Task InstallAsync(SiteFiles files, RealStore? imapcHost)
+    {
+        (_files, _imapcPort) = (files, imapcHost?.ImapsPort);
+        foreach (var (name, offset) in new[] { ("imap", 43), ("pop3", 10), ("lmtp", 24), ("sieve", 41) })
         {
-            // If the two stores shared their locks too, doveadm would wait for itself, and no move would begin.
-            homes = files[$"homes-{Id}"];
-            location += ":VOLATILEDIR=~/locks";
+            Ports[name] = _first + offset;
         }
 
-        var text = $$"""
-            {{moving[0].Text}}
-            mail_location = {{location}}
-            mail_fsync = never
-            plugin {
-              sieve = file:{{Disk}}/%u/sieve;active={{Disk}}/%u/.dovecot.sieve
-            }
-
-            """;
         if (store.IsDovecot)
         {
-            ports["dsync"] = HeldPort.Take();
-            ports["doveadm"] = HeldPort.Take();
-            text += DovecotConfiguration.ForMoves(files.Folder, ports["dsync"], ports["doveadm"]);
-        }
-        else
-        {
-            text += "imap_capability = IMAP4rev1 SASL-IR ID LITERAL+ NAMESPACE UIDPLUS\n";
+            Ports["dsync"] = HeldPort.Take();
+            Ports["doveadm"] = HeldPort.Take();
         }
 
-        if (store.IsDovecot && imapcHost is not null)
+        _meta = new(Ports.ToDictionary(port => port.Key, port => $"{Publish(port.Key, port.Value)}")) { ["login"] = "master" };
+        SiteFiles.MakeOpenFolder(Files.Indexes);
+        WriteNewKey();
+        await ConfigureAndStartAsync();
+        if (HasPublicFolder)
         {
-            text += moving[1].Text.Replace("old.example.org", "localhost").Replace("= 993", $"= {imapcHost.ImapsPort}")
-                .Replace("mailproxy", DovecotOptions.MasterUser).Replace("MASTER-PASSWORD", DovecotOptions.MasterPassword);
-        }
-
-        if (flaw == Flaw.PublicFolder)
-        {
-            // NAMESPACE does not name a hidden one, so its folders look like the user's own.
-            text += $$"""
-                namespace everybody {
-                  type = public
-                  prefix = Public/
-                  separator = /
-                  location = maildir:{{Disk}}/.everybody
-                  hidden = yes
-                  list = children
-                  subscriptions = no
-                }
-                """;
-        }
-
-        _server = new(new(files[Id], _first, DovecotTls.Required) { Mail = homes, More = $"{text}\n{More}\n" });
-        await _server.InstallAsync(files.Authority);
-        _meta = new(ports.ToDictionary(port => port.Key, port => $"{port.Value}")) { ["login"] = "master" };
-        await RegisterAsync(consul);
-        if (flaw == Flaw.PublicFolder)
-        {
-            string[] config = ["-c", _server.Options.File];
-            (await ForeignProgram.RunAsync("doveadm", [.. config, "mailbox", "create", "-u", Site.Everybody, RealUser.PublicFolder])).Expect(0);
-            (await ForeignProgram.RunAsync(
-                "doveadm", [.. config, "save", "-u", Site.Everybody, "-m", RealUser.PublicFolder], Letters.Message(Letters.PublicId))).Expect(0);
+            await FillPublicFolderAsync();
         }
     }
 
@@ -97,53 +79,130 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
     public override async Task<IEnumerable<Find>> LookAsync(string user)
     {
         // A login would create the mail folder, and a move would then take another way.
-        var home = Path.Combine(Disk, user == Site.Everybody ? ".everybody" : user);
-        var scripts = FilesIn(Path.Combine(home, "sieve"), "*.sieve");
-        var hasMail = FilesIn(home, "*").Except(scripts).Any(path => Letters.IdsIn(ReadFile(path)).Any());
-        var text = hasMail ? await ReadByImapAsync(user) : "";
-        return Letters.FindsIn(text + string.Concat(scripts.Select(ReadFile)), user, Id, Way.Login);
+        var ids = Files.MessageFiles(user).Length == 0 ? [] : await ReadMailAsync(user);
+        return ids.Concat(Letters.IdsIn(Files.ReadScripts(user)))
+            .Where(id => Letters.OwnerOf(id) == user).Select(id => new Find(id, Id, Way.Login));
     }
 
-    // Backups of Maildirs often leave the indexes out. mdbox needs them.
+    // Backups of Maildirs often leave the indexes out. The other formats need them.
     public override async Task BackUpAsync(string path)
     {
         await SaveDiskAsync(path);
-        if (store.Server != Server.Mdbox)
+        if (Files.Driver == "maildir")
         {
-            DeleteIndexes(path);
+            DovecotDisk.DeleteIndexes(path);
         }
     }
 
     public override Task RestoreAsync(string path) => PutDiskBackAsync(path);
 
+    /// <summary>Returns false if the store has nothing that this fault could hit.</summary>
+    public async Task<bool> DamageAsync(Step step)
+    {
+        if (step.Verb is Verb.RemoveFile or Verb.CutFile)
+        {
+            return Files.Damage(step);
+        }
+
+        var needed = step.Verb == Verb.LoseKey ? Feature.MailCrypt : Feature.MailCrypt | Feature.Zlib;
+        if ((_features & needed) == Feature.None)
+        {
+            return false;
+        }
+
+        await KillAsync();
+        if (step.Verb == Verb.LoseKey)
+        {
+            WriteNewKey();
+        }
+        else
+        {
+            _features &= ~needed;
+        }
+
+        await ConfigureAndStartAsync();
+        return true;
+    }
+
     /// <summary>With such a flaw, the server forgets its UIDs, and numbers the messages from 1 again.</summary>
     public void ForgetUids()
     {
-        if (flaw is not (Flaw.ShiftingUids or Flaw.ChangingUidValidity))
+        if (flaw is Flaw.ShiftingUids or Flaw.ChangingUidValidity)
         {
-            return;
-        }
-
-        DeleteIndexes(Disk);
-        foreach (var path in FilesIn(Disk, "dovecot-uidlist"))
-        {
-            // The first line is "3 Vuidvalidity Nuidnext Gguid".
-            if (flaw == Flaw.ShiftingUids && ReadFile(path).Split('\n')[0].Split(' ') is [var version, var validity, _, var guid])
-            {
-                File.WriteAllText(path, $"{version} {validity} N1 {guid}\n");
-            }
-            else
-            {
-                File.Delete(path);
-            }
+            Files.ForgetUids(keepsUidValidity: flaw == Flaw.ShiftingUids);
         }
     }
 
-    private static void DeleteIndexes(string folder) => Array.ForEach(FilesIn(folder, "dovecot*.index*"), File.Delete);
+    private int Publish(string name, int port) =>
+        Network?.Add(this, Enum.TryParse<Service>(name, ignoreCase: true, out var service) ? service : null, port) ?? port;
 
-    private static string[] FilesIn(string folder, string pattern) =>
-        System.IO.Directory.Exists(folder) ? System.IO.Directory.GetFiles(folder, pattern, SearchOption.AllDirectories) : [];
+    private void WriteNewKey()
+    {
+        using var key = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
+        File.WriteAllText($"{Key}.key", key.ExportPkcs8PrivateKeyPem());
+        File.WriteAllText($"{Key}.pub", key.ExportSubjectPublicKeyInfoPem());
+    }
 
-    // The link to the active script is no copy, and may lead nowhere.
-    private static string ReadFile(string path) => new FileInfo(path).LinkTarget is null ? File.ReadAllText(path) : "";
+    private Task ConfigureAndStartAsync()
+    {
+        var settings = new StoreSettings(store with { Features = _features }, Files, flaw);
+        var folder = _files[$"dovecot-{_first}"];
+        _lastRead.Clear();
+        _server = new(new(folder, _first, DovecotTls.Required)
+        {
+            Is24 = store.Has(Feature.Version24),
+            Mail = flaw == Flaw.OneFolder ? $"{folder}-homes" : Disk,
+            Plugins = settings.Plugins(Key),
+            More = $"{settings.Lines(_files, Ports, _imapcPort)}\n{More}\n",
+        });
+        return _server.InstallAsync(_files.Authority);
+    }
+
+    private async Task FillPublicFolderAsync()
+    {
+        SiteFiles.MakeOpenFolder(Files.Public);
+        await File.WriteAllTextAsync($"{Files.Public}/dovecot-acl", "anyone lrwstipekxa\n");
+        using (var session = await StoreSession.OpenAsync(ImapsPort, Site.Everybody))
+        {
+            await session.AppendAsync(RealUser.PublicFolder, Letters.Message(Letters.IdOf(Site.Everybody, _first)));
+            await session.RequireAsync("LOGOUT");
+        }
+
+        await RemovePublicReaderAsync();
+    }
+
+    // The login has made a home, which would count as a user whom the directory lacks.
+    private async Task RemovePublicReaderAsync() =>
+        (await ForeignProgram.RunAsync("rm", ["-rf", $"{Disk}/{Site.Everybody}", $"{Files.Indexes}/{Site.Everybody}"])).Expect(0);
+
+    // The same files give the same mail, and most steps leave most mailboxes alone.
+    private async Task<List<string>> ReadMailAsync(string user)
+    {
+        var fingerprint = DovecotDisk.Fingerprint(Files.HomeOf(user), $"{Files.Indexes}/{user}", _files.Attachments);
+        if (_lastRead.TryGetValue(user, out var last) && last.Fingerprint == fingerprint)
+        {
+            return last.Ids;
+        }
+
+        // Dovecot repairs a damaged mailbox when it is read. Only what lasts after that counts as readable.
+        var ids = await ReadOnceAsync(user);
+        while (await ReadOnceAsync(user) is var again && !again.SequenceEqual(ids))
+        {
+            ids = again;
+        }
+
+        if (user == Site.Everybody)
+        {
+            await RemovePublicReaderAsync();
+        }
+
+        _lastRead[user] = (fingerprint, ids);
+        return ids;
+    }
+
+    private async Task<List<string>> ReadOnceAsync(string user)
+    {
+        using var reader = new MailboxReader(ImapsPort, user);
+        return await reader.ReadAsync([user == Site.Everybody ? RealUser.PublicFolder : Use.HiddenFolder]);
+    }
 }

@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.MoveApi;
 using MailProxy.Testing.Mistakes;
@@ -32,7 +31,7 @@ internal sealed class RealReference(string id, string disk, SiteFiles files) : R
 
     public override async Task<IEnumerable<Find>> LookAsync(string user)
     {
-        using var http = Connect();
+        using var http = files.Connect(_ports["http"]);
         var state = await new StoreMoveClient(http).GetAsync(user, default);
         if (state is { HasMail: false, Staged: null })
         {
@@ -67,14 +66,5 @@ internal sealed class RealReference(string id, string disk, SiteFiles files) : R
     {
         await using var command = Start(words);
         new ProgramResult($"store {words[0]}", await command.ExitAsync(), command.Output, "").Expect(0);
-    }
-
-    private HttpClient Connect()
-    {
-        var handler = new SocketsHttpHandler { UseProxy = false };
-        handler.SslOptions.ClientCertificateContext = files.ProxyIdentity;
-        handler.SslOptions.CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        handler.SslOptions.CertificateChainPolicy.CustomTrustStore.AddRange(files.Authority.Authorities);
-        return new(handler) { BaseAddress = new($"https://127.0.0.1:{_ports["http"]}") };
     }
 }

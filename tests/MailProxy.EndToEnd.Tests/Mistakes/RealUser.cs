@@ -16,11 +16,16 @@ internal sealed class RealUser(Use use, Dictionary<string, int> proxy, RealStore
     public const string PublicFolder = "Public/News";
     private const string Password = "secret";
 
+    /// <summary>True if a store of the site keeps attachments in files of their own.</summary>
+    public bool SendsAttachments { get; init; }
+
     private string User => use.Step.User;
+
+    private string Text => SendsAttachments && use.Id[^1] % 3 != 0 ? Letters.WithAttachment(use.Id) : Letters.Message(use.Id);
 
     public static bool IsRefusal(Exception exception) =>
         exception is IOException or ProtocolException or CommandException or AuthenticationException or ServiceNotConnectedException
-            or FolderNotFoundException or MessageNotFoundException;
+            or FolderNotFoundException or MessageNotFoundException or FormatException;
 
     public static async Task<string> ReadAllAsync(ImapClient imap, bool isPublic)
     {
@@ -50,6 +55,7 @@ internal sealed class RealUser(Use use, Dictionary<string, int> proxy, RealStore
                 (Verb.FetchByPop3, false) => await FetchAsync(),
                 (Verb.WriteScript, false) => await WriteScriptAsync(),
                 (Verb.WriteScript, true) => false,
+                (Verb.FileHidden, _) => await FileHiddenAsync(),
                 _ => await UseImapAsync(),
             };
         }
@@ -68,7 +74,7 @@ internal sealed class RealUser(Use use, Dictionary<string, int> proxy, RealStore
     private async Task<bool> DeliverAsync()
     {
         await using var sender = await MailSender.ConnectAsync(proxy["mx"]);
-        return (await sender.DeliverAsync("sender@example.net", [User], Letters.Message(use.Id))).StartsWith('2');
+        return (await sender.DeliverAsync("sender@example.net", [User], Text)).StartsWith('2');
     }
 
     private async Task<bool> FetchAsync()
@@ -117,6 +123,13 @@ internal sealed class RealUser(Use use, Dictionary<string, int> proxy, RealStore
         }
     }
 
+    private async Task<bool> FileHiddenAsync()
+    {
+        using var session = await StoreSession.OpenAsync(store.ImapsPort, User);
+        await session.AppendAsync(use.Folder, Text);
+        return true;
+    }
+
     private async Task<bool> UseImapAsync()
     {
         using var imap = new ImapClient();
@@ -135,8 +148,13 @@ internal sealed class RealUser(Use use, Dictionary<string, int> proxy, RealStore
             ?? (await top.CreateAsync(use.Folder, isMessageFolder: true))!;
         if (use.Step.Verb is Verb.Deliver or Verb.File)
         {
-            using var message = await MimeMessage.LoadAsync(new MemoryStream(Encoding.ASCII.GetBytes(Letters.Message(use.Id))));
+            using var message = await MimeMessage.LoadAsync(new MemoryStream(Encoding.ASCII.GetBytes(Text)));
             await folder.AppendAsync(message, MessageFlags.None, Letters.Date);
+        }
+        else if (use.Step.Verb == Verb.Archive)
+        {
+            await imap.Inbox!.OpenAsync(FolderAccess.ReadWrite);
+            await imap.Inbox.MoveToAsync(await imap.Inbox.SearchAsync(MailKit.Search.SearchQuery.All), folder);
         }
         else
         {

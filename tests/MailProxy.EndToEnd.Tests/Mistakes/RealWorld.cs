@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Installed;
 using MailProxy.EndToEnd.Tests.Rig;
@@ -7,8 +9,22 @@ using MailProxy.Testing.Mistakes;
 namespace MailProxy.EndToEnd.Tests.Mistakes;
 
 /// <summary>A real Consul with the documented policies, real stores, a proxy, and commands in their own processes.</summary>
-internal sealed class RealWorld : IWorld
+internal sealed class RealWorld : IRealWorld
 {
+    // A command may wait for a stalled connection without limit. That connection then wakes during the command.
+    private static readonly TimeSpan LongestStall = TimeSpan.FromSeconds(40);
+
+    // About how often a move writes to each service. If that is too high, the move ends before the stall.
+    private static readonly Dictionary<Service, int> Writes = new()
+    {
+        [Service.Dsync] = 12,
+        [Service.Doveadm] = 40,
+        [Service.Imap] = 60,
+        [Service.Sieve] = 8,
+        [Service.Consul] = 30,
+    };
+
+    private readonly RelayedNetwork _network = new();
     private readonly GuardedConsul _consul = new();
     private readonly Dictionary<string, int> _ports = SiteFiles.TakePorts("imap", "pop3", "sieve", "mx");
     private readonly Dictionary<string, RealStore> _stores = [];
@@ -16,24 +32,26 @@ internal sealed class RealWorld : IWorld
     private readonly SiteFiles _files;
     private readonly Site _site;
     private readonly string _config;
+    private readonly int _consulForCommands;
 
     public RealWorld(Site site)
     {
         _site = site;
         _files = new(_consul.Address);
         _config = _files.WriteProxy(_ports);
+        _consulForCommands = _network.Add(_consul, Service.Consul, new Uri($"http://{_consul.Address}").Port);
         foreach (var (index, store) in site.Stores.Append(Site.Spare).Index())
         {
             var disk = index == 1 && site.Flaw == Flaw.OneFolder ? First.Disk : _files[$"disk-{index + 1}"];
-            _stores[store.Id] = store.Server == Server.Reference
-                ? new RealReference(store.Id, disk, _files)
-                : new RealDovecot(store, disk, index == 0 ? site.Flaw : Flaw.None);
+            _stores[store.Id] = MakeStore(store, disk, index == 0 ? site.Flaw : Flaw.None);
         }
     }
 
     public IReadOnlyDictionary<string, string> Homes { get; private set; } = new Dictionary<string, string>();
 
     public string UserList => _files["users"];
+
+    public bool HasStall => _network.HasStall;
 
     private RealStore First => _stores[_site.Stores[0].Id];
 
@@ -48,11 +66,18 @@ internal sealed class RealWorld : IWorld
         await _consul.IssueAsync(_files["operator.token"], GuardedConsul.Policy("An operator"));
         await _consul.WriteAsync("domains/example.org", First.Id);
         _files.WriteUsers(Homes);
-        var imapcHost = _stores.GetValueOrDefault(_site.ImapcHost?.Id ?? "");
-        await Task.WhenAll(_stores.Values.Select(store => (store as RealDovecot)?.InstallAsync(_files, _consul, imapcHost) ?? store.StartAsync()));
+        await Task.WhenAll(_stores.Values.Select(InstallAsync));
         await AwaitStoresAsync();
         await Run("proxy").SeeAsync(" serves ");
         await Eventually.TrueAsync(async () => (await ReadKeysAsync("proxies")).Count > 0);
+        foreach (var store in _stores.Values.OfType<ReplicatedDovecot>())
+        {
+            // The command fails until the proxy has tried the new server.
+            await Eventually.TrueAsync(
+                async () => await Run($"servers caught-up {store.Id} {Site.SecondServer}").ExitAsync() == 0,
+                () => _processes[^1].Output,
+                everyMilliseconds: 2_000);
+        }
     }
 
     public Task WriteHomesAsync(IReadOnlyDictionary<string, string> homes)
@@ -76,12 +101,64 @@ internal sealed class RealWorld : IWorld
         }
     }
 
-    public ICommand Start(string line) => new RealCommand(
-        Run(line), line.StartsWith("user move", StringComparison.Ordinal), async () => (await CommandSessionsAsync()).Count > 0);
+    public ICommand Start(string line)
+    {
+        var began = Stopwatch.GetTimestamp();
+        var process = Run($"{line} --set Consul:Address=127.0.0.1:{_consulForCommands}");
+        var tellsSteps = line.StartsWith("user move", StringComparison.Ordinal);
+        return new RealCommand(process, tellsSteps, async () => (await CommandSessionsAsync()).Count > 0, WakeIfOverdue);
+
+        void WakeIfOverdue()
+        {
+            if (Stopwatch.GetElapsedTime(began) > LongestStall)
+            {
+                _network.Wake();
+            }
+        }
+    }
+
+    public void PrepareStall(Service service, int moment) => _network.PrepareStall(service, Writes[service] * moment / 100);
+
+    public async Task<bool> AwaitStallAsync(ICommand command)
+    {
+        await Eventually.TrueAsync(() => !_network.IsStallPending || ((RealCommand)command).HasExited, everyMilliseconds: 20);
+        var hasStalled = !_network.IsStallPending;
+        _network.PrepareStall(null);
+        return hasStalled;
+    }
+
+    // A proxy keeps some connections, and Dovecot waits long for a peer that has given up. These are left open.
+    public Task WakeAsync()
+    {
+        var began = Stopwatch.GetTimestamp();
+        var woken = _network.Wake();
+        return Eventually.TrueAsync(() => woken.All(one => one.HasEnded) || Stopwatch.GetElapsedTime(began) > LongestStall);
+    }
+
+    public async Task<bool> DamageAsync(string store, Step step) => _stores[store] is RealDovecot dovecot && await dovecot.DamageAsync(step);
+
+    public async Task<bool> CopyHomeAsync(string user, string from, string to) =>
+        (_stores[from], _stores[to]) is (RealDovecot source, RealDovecot target) && await source.Files.CopyHomeAsync(user, target.Files);
+
+    public void SetReachable(string store, bool isReachable)
+    {
+        var server = ((ReplicatedDovecot)_stores[store]).First;
+        if (isReachable)
+        {
+            _network.Connect(server);
+        }
+        else
+        {
+            _network.Disconnect(server);
+        }
+    }
+
+    public Task<bool> ReplicateAsync(string store) => ((ReplicatedDovecot)_stores[store]).ReplicateAsync();
 
     public async Task<bool> UseAsync(Use use, Action<string> deleting)
     {
-        var isDone = await new RealUser(use, _ports, _stores[use.Store], deleting).TryAsync();
+        var user = new RealUser(use, _ports, _stores[use.Store], deleting) { SendsAttachments = _site.Has(Feature.SharedAttachments) };
+        var isDone = await user.TryAsync();
         (First as RealDovecot)?.ForgetUids();
         return isDone;
     }
@@ -109,13 +186,20 @@ internal sealed class RealWorld : IWorld
     public Task EmptyDiskAsync(string store) => ReplaceDiskAsync(_stores[store], () => Task.CompletedTask);
 
     // The processes keep the real time, so only the set-aside files grow older.
-    public async Task PassMonthAsync()
+    public async Task PassAsync(TimeSpan time)
     {
         var folders = SetAsideFolders.Select(one => one.Folder).Where(System.IO.Directory.Exists);
         foreach (var path in folders.SelectMany(folder => System.IO.Directory.GetFiles(folder, "*.json")))
         {
-            var file = JsonNode.Parse(await File.ReadAllTextAsync(path))!;
-            file["ends"] = ((DateTimeOffset?)file["ends"])?.AddDays(-30);
+            var file = JsonNode.Parse(await File.ReadAllTextAsync(path))!.AsObject();
+            foreach (var (name, value) in file.ToList())
+            {
+                if (value?.GetValueKind() == JsonValueKind.String && value.AsValue().TryGetValue(out DateTimeOffset moment))
+                {
+                    file[name] = moment - time;
+                }
+            }
+
             await File.WriteAllTextAsync(path, file.ToJsonString());
         }
     }
@@ -139,8 +223,39 @@ internal sealed class RealWorld : IWorld
     {
         await Task.WhenAll(_processes.Select(process => process.DisposeAsync().AsTask()));
         await Task.WhenAll(_stores.Values.Select(store => store.KillAsync()));
+        await _network.DisposeAsync();
         await _consul.DisposeAsync();
         _files.Dispose();
+    }
+
+    private RealStore MakeStore(SiteStore store, string disk, Flaw flaw)
+    {
+        if (store.Server == Server.Reference)
+        {
+            return new RealReference(store.Id, disk, _files);
+        }
+
+        var dovecot = new RealDovecot(store, disk, flaw) { Network = _network };
+        return store.Has(Feature.Replica)
+            ? new ReplicatedDovecot(dovecot, new(store, $"{disk}-replica", flaw) { Network = _network }, _files)
+            : dovecot;
+    }
+
+    private async Task InstallAsync(RealStore store)
+    {
+        var imapcHost = _stores.GetValueOrDefault(_site.ImapcHost?.Id ?? "");
+        if (store is not ReplicatedDovecot replicated)
+        {
+            await ((store as RealDovecot)?.InstallAsync(_files, _consul, imapcHost) ?? store.StartAsync());
+            return;
+        }
+
+        await replicated.InstallAsync(imapcHost);
+        foreach (var line in replicated.Registrations())
+        {
+            var command = Run(line);
+            new ProgramResult(line, await command.ExitAsync(), command.Output, "").Expect(0);
+        }
     }
 
     private async Task<List<Find>> LookOnceAsync()
@@ -148,15 +263,10 @@ internal sealed class RealWorld : IWorld
         var finds = new List<Find>();
         foreach (var store in _stores.Values)
         {
-            foreach (var user in Site.Users)
+            foreach (var user in store is RealReference ? Site.Users : [.. Site.Users, Site.Everybody])
             {
                 finds.AddRange(await store.LookAsync(user));
             }
-        }
-
-        if (_site.Flaw == Flaw.PublicFolder)
-        {
-            finds.AddRange(await First.LookAsync(Site.Everybody));
         }
 
         // Last, because mail may be on its way from a store to here.
@@ -175,7 +285,8 @@ internal sealed class RealWorld : IWorld
         [.. (await _consul.ListAsync("session/list")).Where(one => (string?)one["Behavior"] == "release").Select(one => $"{one["ID"]}")];
 
     private Task AwaitStoresAsync() => Eventually.TrueAsync(async () =>
-        (await _consul.ListAsync("health/service/mail-store")).Count(IsUp) == _stores.Count, everyMilliseconds: 100);
+        (await _consul.ListAsync("health/service/mail-store")).Count(IsUp) == _stores.Count + (_site.Has(Feature.Replica) ? 1 : 0),
+        everyMilliseconds: 100);
 
     private static bool IsUp(JsonNode service) => service["Checks"]!.AsArray().All(check => (string?)check!["Status"] != "critical");
 

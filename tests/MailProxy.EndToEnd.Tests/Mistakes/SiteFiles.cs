@@ -35,6 +35,7 @@ internal sealed class SiteFiles : IDisposable
         File.WriteAllText(this["master.password"], DovecotOptions.MasterPassword);
         File.WriteAllText(this["doveadm.password"], InstalledCluster.DoveadmPassword);
         File.WriteAllLines(this["users"], Site.Users);
+        MakeOpenFolder(Attachments);
     }
 
     public TestAuthority Authority { get; } = new();
@@ -43,9 +44,16 @@ internal sealed class SiteFiles : IDisposable
 
     public string Folder => _folder.Path;
 
+    /// <summary>The folder that all Dovecots with <see cref="Feature.SharedAttachments"/> use.</summary>
+    public string Attachments => this["attachments"];
+
     public string this[string name] => _folder.File(name);
 
     public static Dictionary<string, int> TakePorts(params string[] protocols) => protocols.ToDictionary(name => name, _ => HeldPort.Take());
+
+    /// <summary>Makes a folder in which Dovecot's unprivileged processes can write.</summary>
+    public static void MakeOpenFolder(string path) =>
+        File.SetUnixFileMode(System.IO.Directory.CreateDirectory(path).FullName, (UnixFileMode)0b111_111_111);
 
     // Each has a session of its own, because Linux sends SIGHUP to an orphaned process group with a frozen member.
     public static MailProxyProcess Start(string[] words, string config) =>
@@ -101,6 +109,16 @@ internal sealed class SiteFiles : IDisposable
             Tls = new { Authorities = "stores-ca.pem", ClientCertificate = "proxy.crt", ClientKey = "proxy.key" },
         },
     });
+
+    /// <summary>A client for a store's HTTPS port, with the proxy's certificate.</summary>
+    public HttpClient Connect(int port)
+    {
+        var handler = new SocketsHttpHandler { UseProxy = false };
+        handler.SslOptions.ClientCertificateContext = ProxyIdentity;
+        handler.SslOptions.CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        handler.SslOptions.CertificateChainPolicy.CustomTrustStore.AddRange(Authority.Authorities);
+        return new(handler) { BaseAddress = new($"https://{Loopback}:{port}") };
+    }
 
     public void Dispose() => _folder.Dispose();
 

@@ -102,9 +102,9 @@ internal sealed class MemoryWorld(Site site) : IWorld
 
     public Task EmptyDiskAsync(string store) => Task.Run(() => _stores[store].PutBack(new MemoryDisk().Users));
 
-    public Task PassMonthAsync()
+    public Task PassAsync(TimeSpan time)
     {
-        _clock.Jump(TimeSpan.FromDays(30));
+        _clock.Jump(time);
         foreach (var store in _stores.Values.OfType<MemoryReferenceStore>())
         {
             store.Sweep();

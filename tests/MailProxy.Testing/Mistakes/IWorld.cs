@@ -33,7 +33,7 @@ public interface IWorld : IAsyncDisposable
 
     Task EmptyDiskAsync(string store);
 
-    Task PassMonthAsync();
+    Task PassAsync(TimeSpan time);
 
     /// <summary>Finds all mail, without creating a mailbox.</summary>
     Task<IReadOnlyList<Find>> LookAsync();

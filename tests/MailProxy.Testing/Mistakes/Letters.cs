@@ -19,6 +19,15 @@ public static partial class Letters
         return $"From: sender@example.net\r\n{identity}Subject: News\r\n\r\nThis is {id}.\r\n";
     }
 
+    /// <summary>The id ends the attachment, so the message is not found once a store has lost that.</summary>
+    public static string WithAttachment(string id)
+    {
+        var filler = string.Concat(Enumerable.Repeat($"{new string('x', 70)}\r\n", 30));
+        return "From: sender@example.net\r\nSubject: Invoice\r\nMIME-Version: 1.0\r\n"
+            + "Content-Type: multipart/mixed; boundary=part\r\n\r\n--part\r\n\r\nSee the attachment.\r\n"
+            + $"--part\r\nContent-Type: application/octet-stream\r\n\r\n{filler}This is {id}.\r\n--part--\r\n";
+    }
+
     public static string Script(string id) => $"keep;\r\n# This is {id}.\r\n";
 
     public static IEnumerable<string> IdsIn(string text) => LastLine().Matches(text).Select(match => match.Groups[1].Value);
@@ -30,7 +39,7 @@ public static partial class Letters
     public static IEnumerable<Find> SetAsideIn(string folder, string store) =>
         from path in Directory.Exists(folder) ? Directory.GetFiles(folder, "*.tar") : []
         from id in IdsIn(File.ReadAllText(path))
-        where id != PublicId
+        where OwnerOf(id) != Site.Everybody
         select new Find(id, store, Way.SetAside, Path.GetFileName(path));
 
     [GeneratedRegex(@"This is ([a-z]+-\d+)\.")]

@@ -3,7 +3,7 @@ namespace MailProxy.Testing.Mistakes;
 /// <summary>Knows which mail must exist. It asks no command what has happened.</summary>
 internal sealed class Oracle(IWorld world)
 {
-    private readonly HashSet<string> _wanted = [Letters.PublicId];
+    private readonly HashSet<string> _wanted = [];
     private IReadOnlyList<Find> _finds = [];
     private bool _isCurrent;
 
@@ -12,7 +12,8 @@ internal sealed class Oracle(IWorld world)
     public int EndedFiles { get; private set; }
 
     /// <summary>At the last look: the copies of all acknowledged mail that no user has deleted.</summary>
-    public IReadOnlyList<Find> Finds => [.. _finds.Where(find => _wanted.Contains(find.Id))];
+    public IReadOnlyList<Find> Finds =>
+        [.. _finds.Where(find => _wanted.Contains(find.Id) || Letters.OwnerOf(find.Id) == Site.Everybody)];
 
     /// <summary>The copies of the mail that no login shows.</summary>
     public IReadOnlyList<Find> Hidden =>

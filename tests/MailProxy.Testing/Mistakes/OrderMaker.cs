@@ -16,15 +16,27 @@ public sealed class OrderMaker(int seed)
     // Random gives related numbers for neighbouring seeds.
     private readonly Random _random = new(BitConverter.ToInt32(SHA256.HashData(BitConverter.GetBytes(seed))));
     private readonly List<Step> _steps = [];
-    private readonly bool _isBadDay = seed % 5 != 0;
+    private readonly bool _isBadDay = IsBadDay(seed);
     private int _snapshots;
+
+    internal static bool IsBadDay(int seed) => seed % 5 != 0;
 
     /// <param name="length">The number of commands and faults. What users do and the taking of snapshots come on top.</param>
     public Order Make(int length)
     {
-        var site = MakeSite();
+        // The flaws take turns, so that any 20 orders in a row have each.
+        var flaws = Enum.GetValues<Flaw>()[1..];
+        var isFlawed = seed % 5 == 2 || (_isBadDay && Chance(10));
+        var site = MakeSite(isFlawed ? flaws[seed / 5 % flaws.Length] : Flaw.None);
         _steps.Add(new(Deliver, Site.Bob, 0));
         AddUses(_random.Next(7));
+        return Continue(site, [], length);
+    }
+
+    /// <summary>Makes an order that has this many steps after the given ones.</summary>
+    internal Order Continue(Site site, IReadOnlyList<Step> opening, int length)
+    {
+        _steps.AddRange(opening);
 
         // Only this shows whether a set-aside file was wrongly made to end.
         Step[] ending = length > 5 && Chance(30) ? [Any(PassMonth), Any(PurgeUser)] : [];
@@ -38,21 +50,18 @@ public sealed class OrderMaker(int seed)
         return new(seed, site, [.. _steps, .. ending]);
     }
 
-    private bool Chance(int percent) => _random.Next(100) < percent;
+    internal bool Chance(int percent) => _random.Next(100) < percent;
 
-    private T OneOf<T>(params IReadOnlyList<T> choices) => choices[_random.Next(choices.Count)];
+    internal T OneOf<T>(params IReadOnlyList<T> choices) => choices[_random.Next(choices.Count)];
+
+    internal int Below(int limit) => _random.Next(limit);
 
     // Most steps concern one user, because a loss needs several that meet.
     private Step Any(params Verb[] verbs) => new(OneOf(verbs), Chance(85) ? Site.Alice : Site.Bob, _random.Next(60));
 
-    private Site MakeSite()
+    internal Site MakeSite(Flaw flaw)
     {
         Server[] targets = [Server.Reference, Server.Reference, Server.Maildir, Server.Mdbox];
-
-        // The flaws take turns, so that any 20 orders in a row have each.
-        var flaws = Enum.GetValues<Flaw>()[1..];
-        var isFlawed = seed % 5 == 2 || (_isBadDay && Chance(10));
-        var flaw = isFlawed ? flaws[seed / 5 % flaws.Length] : Flaw.None;
         var first = flaw switch
         {
             Flaw.None => OneOf([.. targets, Server.Imap]),

@@ -9,10 +9,18 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
     private readonly Site _site = order.Site;
     private readonly Oracle _oracle = new(world);
     private readonly Routes _routes = new(world, order.Site);
-    private readonly Terminal _terminal = new(world, tally) { MayRefuse = order.Site.Flaw != Flaw.None };
+    private readonly Terminal _terminal = new(world, tally)
+    {
+        MayRefuse = order.Site.Flaw != Flaw.None || order.Site.Has(Feature.HiddenFolder),
+    };
+
+    private readonly UserFolders _folders = new();
     private readonly Dictionary<Snapshot, Func<Task>> _saved = [];
     private readonly HashSet<string> _scripts = [];
     private int _letters;
+
+    // Only the orders for real servers have the steps that need it.
+    private RealFaults Real => field ??= new((IRealWorld)world, _site, _terminal, _routes, _oracle, tally);
 
     public async Task<Outcome> RunAsync()
     {
@@ -27,10 +35,20 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
                 await PlayAsync(step);
             }
 
+            if (world is IRealWorld)
+            {
+                await Real.EndAsync();
+            }
+
             await world.EndLocksAsync();
             await _oracle.UpdateAsync();
             await new Recovery(_site, _terminal, _routes, _oracle, tally).RunAsync(_scripts);
             await BringBackAsync();
+            if (world is IRealWorld && !_terminal.MayRefuse)
+            {
+                await _terminal.RunAsync("status");
+            }
+
             return new(order, Verdict.Passed, "", _terminal.Log);
         }
         catch (Exception exception)
@@ -54,16 +72,22 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
         {
             await CommandAsync(step);
         }
-        else if (step.Verb == Verb.PassMonth)
+        else if (step.Verb is Verb.PassMonth or Verb.PassYear)
         {
-            _terminal.Log.Add("30 days pass");
+            var days = step.Verb == Verb.PassMonth ? 30 : 365;
+            _terminal.Log.Add($"{days} days pass");
+            tally.Add(Choices.Operator, $"{step.Verb}");
             await _oracle.UpdateAsync();
-            await world.PassMonthAsync();
+            await world.PassAsync(TimeSpan.FromDays(days));
             await _oracle.RequireNoLossAsync();
         }
         else if (step.Verb == Verb.Save)
         {
             await SaveAsync(step.Snapshot!);
+        }
+        else if (step.Verb is Verb.Replicate or >= Verb.RemoveFile)
+        {
+            await Real.PlayAsync(step);
         }
         else if (step.Verb >= Verb.PutBack)
         {
@@ -80,22 +104,24 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
         await world.EndLocksAsync();
         await _oracle.UpdateAsync();
         var line = await PrepareAsync(step);
-        var command = _terminal.Start(line);
-        if (step.Mishap is not (Mishap.None or Mishap.TypedTwice) && await command.RunToAsync(step.Moment))
+        _folders.NoteCopy();
+        await (step.Mishap == Mishap.Stalled ? Real.StallAsync(step, line) : RunAsync(step, line));
+        _folders.NoteCopy();
+        await _oracle.RequireNoLossAsync();
+        if (step.FollowsAdvice)
         {
-            _terminal.Log.Add($"  at moment {step.Moment}: {step.Mishap}");
-            await MishapAsync(step, command, line);
-        }
-        else
-        {
-            await _terminal.FinishAsync(command);
+            await new Advice(world, _terminal, _oracle, tally).FollowAsync(line);
         }
 
-        await _oracle.RequireNoLossAsync();
         if (step.Mishap == Mishap.TypedTwice)
         {
             await _terminal.RunAsync(line);
             await _oracle.RequireNoLossAsync();
+        }
+
+        if (_site.Has(Feature.Replica))
+        {
+            await Real.ReplicateAsync();
         }
 
         if (!_terminal.MayRefuse)
@@ -105,6 +131,20 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
             {
                 _oracle.RequireEachOnce(user, _routes[user].Store);
             }
+        }
+    }
+
+    private async Task RunAsync(Step step, string line)
+    {
+        var command = _terminal.Start(line);
+        if (step.Mishap is not (Mishap.None or Mishap.TypedTwice) && await command.RunToAsync(step.Moment))
+        {
+            _terminal.Log.Add($"  at moment {step.Moment}: {step.Mishap}");
+            await MishapAsync(step, command, line);
+        }
+        else
+        {
+            await _terminal.FinishAsync(command);
         }
     }
 
@@ -158,7 +198,11 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
 
         if (step.Mishap == Mishap.Meanwhile)
         {
+            var emptied = _folders.Emptied;
             await MeanwhileAsync(step.Other!, command);
+
+            // A purge cannot tell this from a folder that both stores share.
+            _terminal.MayRefuse |= step.IsPurge && _folders.Emptied > emptied;
             await _terminal.FinishAsync(command);
             return;
         }
@@ -222,9 +266,10 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
         {
             ids.AddRange(Letters.IdsIn(text).Select(id => $"-{id}"));
             _oracle.Deleting(text);
+            _folders.Remove(Letters.IdsIn(text));
         });
         tally.Add("mail", "deleted by users", ids.Count);
-        if (isDone && step.Verb is Verb.Deliver or Verb.File or Verb.WriteScript)
+        if (isDone && step.Verb is Verb.Deliver or Verb.File or Verb.FileHidden or Verb.WriteScript)
         {
             ids.Add($"+{use.Id}");
             _oracle.Acknowledged(use.Id);
@@ -236,6 +281,13 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
             _scripts.Add(use.Id);
         }
 
+        if (isDone)
+        {
+            _folders.Note(use);
+        }
+
+        // No command can tell this from a lost disk.
+        _terminal.MayRefuse |= _folders.HaveLostAll(step.User);
         _oracle.Outdate();
         var name = step.Verb == Verb.WriteScript ? use.ScriptName : use.Folder;
         var how = step.HasOldRoutes ? " by old routes" : "";
@@ -263,6 +315,11 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
                 store = step.Choice % 5 < 3 ? _routes[step.User].Store : store;
                 _terminal.Log.Add($"{store} gets an empty disk");
                 await world.EmptyDiskAsync(store);
+                if (_site[store].Has(Feature.IndexDisk))
+                {
+                    tally.Add(Choices.Faults, Choices.MailDiskLost);
+                }
+
                 break;
             case Verb.WriteOldHome:
                 var former = _routes[step.User].Former;
@@ -282,7 +339,7 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
                 return;
         }
 
-        tally.Add("faults", $"{step.Verb}{step.Snapshot?.Part}");
+        tally.Add(Choices.Faults, $"{step.Verb}{step.Snapshot?.Part}");
         if (step.LosesDisk)
         {
             _oracle.Outdate();

@@ -9,6 +9,10 @@ public sealed record Site(IReadOnlyList<SiteStore> Stores, Flaw Flaw)
     /// <summary>Stands for the owner of the public folder's mail.</summary>
     public const string Everybody = "public@example.org";
 
+    /// <summary>The servers of the store with a replica. The first serves at the beginning.</summary>
+    public const string FirstServer = "mail-1";
+    public const string SecondServer = "mail-2";
+
     public static IReadOnlyList<string> Users { get; } = [Alice, Bob];
 
     /// <summary>No step touches this store. At the end, it gets the mail that only a command can bring back.</summary>
@@ -22,6 +26,8 @@ public sealed record Site(IReadOnlyList<SiteStore> Stores, Flaw Flaw)
 
     public SiteStore this[string id] => Stores.Single(store => store.Id == id);
 
+    public bool Has(Feature feature) => Stores.Any(store => store.Has(feature));
+
     /// <summary>The stores to which the manual allows a move.</summary>
     public IReadOnlyList<string> TargetsOf(string from)
     {
@@ -30,18 +36,43 @@ public sealed record Site(IReadOnlyList<SiteStore> Stores, Flaw Flaw)
         return [.. able.Select(store => store.Id).Where(id => id != from)];
     }
 
-    public override string ToString() => $"stores: {string.Join(", ", Stores.Select(store => store.Id))}; flaw: {Flaw}";
+    public override string ToString() => $"stores: {string.Join(", ", Stores)}; flaw: {Flaw}";
 }
 
 public sealed record SiteStore(string Id, Server Server)
 {
-    public bool IsDovecot => Server is Server.Maildir or Server.Mdbox;
+    public Feature Features { get; init; }
+
+    public bool IsDovecot => Server is Server.Maildir or Server.Sdbox or Server.Mdbox;
+
+    public bool Has(Feature feature) => Features.HasFlag(feature);
+
+    public override string ToString() => Features == Feature.None ? Id : $"{Id} ({Features})";
+}
+
+/// <summary>How a real Dovecot differs from version 2.3 with the manual's settings.</summary>
+[Flags]
+public enum Feature
+{
+    None = 0,
+    Version24 = 1 << 0,
+    Quota = 1 << 1,
+    Zlib = 1 << 2,
+    MailCrypt = 1 << 3, // Each server has its own key.
+    SharedAttachments = 1 << 4, // All such stores have one folder for them.
+    IndexDisk = 1 << 5,
+    Acl = 1 << 6,
+    HiddenFolder = 1 << 7, // An ACL keeps one folder out of LIST.
+    LazyExpunge = 1 << 8,
+    PublicNamespace = 1 << 9,
+    Replica = 1 << 10,
 }
 
 public enum Server
 {
     Reference,
     Maildir,
+    Sdbox,
     Mdbox,
     Imap,
 }

@@ -20,7 +20,15 @@ public sealed record Step(Verb Verb, string User, int Choice)
     /// <summary>The user acts through a proxy with old routes.</summary>
     public bool HasOldRoutes { get; init; }
 
+    /// <summary>The kind of connection that stalls, if that is the mishap.</summary>
+    public Service Service { get; init; }
+
+    /// <summary>If the command fails, the operator runs the commands that it has printed.</summary>
+    public bool FollowsAdvice { get; init; }
+
     public bool IsCommand => Verb <= Verb.Abort;
+
+    public bool IsPurge => Purges || Verb is Verb.PurgeUser or Verb.PurgeStore;
 
     public bool LosesDisk => Verb == Verb.EmptyDisk || (Verb == Verb.PutBack && Snapshot!.Part is Part.Disk or Part.Backup);
 

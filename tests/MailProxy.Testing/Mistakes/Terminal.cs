@@ -9,8 +9,18 @@ internal sealed class Terminal(IWorld world, Tally tally)
 
     public bool MayRefuse { get; set; }
 
+    /// <summary>What the last command has printed if it has failed. Otherwise null.</summary>
+    public string? Error { get; private set; }
+
     public ICommand Start(string line)
     {
+        // A move waits that long for a stalled backup, which wakes only at a later step.
+        if (world is IRealWorld { HasStall: true } && line.Split(' ') is ["user", "move", ..] or ["stores", "drain", ..])
+        {
+            line += line.Contains("--timeout", StringComparison.Ordinal) ? "" : " --timeout 10";
+        }
+
+        Error = null;
         Log.Add($"$ mailproxy {line}");
         var command = world.Start(line);
         _lines[command] = line;
@@ -26,12 +36,15 @@ internal sealed class Terminal(IWorld world, Tally tally)
         foreach (var (command, (exit, output)) in commands.Zip(ends))
         {
             Note(command, exit == 0 ? "succeeded" : "refused", output);
-            if (exit is not (0 or 1))
+            Error = exit == 0 ? Error : output;
+
+            // Only status has more exit codes, for how bad things are.
+            if (exit is not (0 or 1) && !(_lines[command] == "status" && exit is 2 or 3))
             {
                 throw new VerdictException(Verdict.Crash, $"'{_lines[command]}' has ended with {exit}.");
             }
 
-            if (exit == 1 && !MayRefuse)
+            if (exit != 0 && !MayRefuse)
             {
                 throw new VerdictException(Verdict.WrongRefusal, $"There was no fault, but '{_lines[command]}' has failed.");
             }

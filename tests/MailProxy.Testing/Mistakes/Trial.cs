@@ -23,6 +23,9 @@ public sealed class Trial(Func<Site, IWorld> newWorld, Action<string> say)
 
     public int AtOnce { get; init; } = 1;
 
+    /// <summary>True if the worlds are <see cref="IRealWorld"/>. The seeds then also make the <see cref="Choices"/>.</summary>
+    public bool IsReal { get; init; }
+
     /// <summary>Returns true if all orders have passed, and there was mail to lose.</summary>
     public async Task<bool> RunAsync()
     {
@@ -35,7 +38,13 @@ public sealed class Trial(Func<Site, IWorld> newWorld, Action<string> say)
                 return;
             }
 
-            var outcome = await PlayAsync(new OrderMaker(seed).Make(Steps), tally);
+            var order = IsReal ? new RealOrderMaker(seed).Make(Steps) : new OrderMaker(seed).Make(Steps);
+            if (IsReal)
+            {
+                Choices.Count(order.Site, tally);
+            }
+
+            var outcome = await PlayAsync(order, tally);
             tally.Add("orders", $"{outcome.Verdict}");
             if (outcome.Verdict != Verdict.Passed)
             {
@@ -54,7 +63,13 @@ public sealed class Trial(Func<Site, IWorld> newWorld, Action<string> say)
         }
 
         say(string.Join('\n', tally.Lines()));
-        return failures.IsEmpty && tally["mail", "acknowledged"] > 0;
+        var rare = IsReal && Orders >= Choices.FullRun ? Choices.FindRare(tally) : [];
+        if (rare.Count > 0 && Option("UNTIL_LOSS") != 1)
+        {
+            say($"These choices were made fewer than {Choices.Least} times: {string.Join(", ", rare)}");
+        }
+
+        return failures.IsEmpty && rare.Count == 0 && tally["mail", "acknowledged"] > 0;
     }
 
     private static int? Option(string name) => Environment.GetEnvironmentVariable($"MISTAKES_{name}") is { Length: > 0 } text

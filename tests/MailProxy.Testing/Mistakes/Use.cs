@@ -5,9 +5,18 @@ namespace MailProxy.Testing.Mistakes;
 /// <param name="Id">For the new message or script, if there is one.</param>
 public sealed record Use(Step Step, string Store, string Id)
 {
-    private static readonly string[] Folders = ["INBOX", "Work", "Lists"];
+    public const string Inbox = "INBOX";
+    public const string HiddenFolder = "Retained";
 
-    public string Folder => Step.Verb is Verb.Deliver or Verb.FetchByPop3 ? "INBOX" : Folders[Step.Choice % Folders.Length];
+    private static readonly string[] Folders = [Inbox, "Work", "Lists"];
+
+    public string Folder => Step.Verb switch
+    {
+        Verb.Deliver or Verb.FetchByPop3 => Inbox,
+        Verb.Archive => "Archive",
+        Verb.FileHidden => HiddenFolder,
+        _ => Folders[Step.Choice % Folders.Length],
+    };
 
     public string ScriptName => $"filter{Step.Choice % 2}";
 

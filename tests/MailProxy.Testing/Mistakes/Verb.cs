@@ -22,7 +22,11 @@ public enum Verb
     Expunge,
     FetchByPop3,
     WriteScript,
+    Archive, // Moves all mail of the INBOX to another folder.
+    FileHidden,
     PassMonth,
+    PassYear,
+    Replicate,
     Save,
 
     // Faults
@@ -31,6 +35,16 @@ public enum Verb
     WriteOldHome,
     DeletePin,
     SetPin,
+
+    // Faults of real servers
+    RemoveFile,
+    CutFile,
+    LoseKey,
+    LosePlugin,
+    CopyHome,
+    FailOver,
+    ReturnServer,
+    Wake,
 }
 
 public enum Mishap
@@ -44,4 +58,15 @@ public enum Mishap
     KilledAndUndone,
     TypedTwice,
     Beside,
+    Stalled, // A connection stalls, and the operator kills the command.
+}
+
+/// <summary>What a connection leads to.</summary>
+public enum Service
+{
+    Dsync,
+    Doveadm,
+    Imap,
+    Sieve,
+    Consul,
 }

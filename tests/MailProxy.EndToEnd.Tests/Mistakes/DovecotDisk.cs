@@ -1,0 +1,93 @@
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing.Mistakes;
+
+namespace MailProxy.EndToEnd.Tests.Mistakes;
+
+/// <summary>The files of one Dovecot, and what can happen to them behind its back.</summary>
+internal sealed class DovecotDisk(string root, Server format)
+{
+    public string Root => root;
+
+    /// <summary>The other disk, for a store that keeps its indexes there.</summary>
+    public string Indexes => $"{root}-indexes";
+
+    public string Public => $"{root}/.everybody";
+
+    public string Driver => format is Server.Sdbox or Server.Mdbox ? $"{format}".ToLowerInvariant() : "maildir";
+
+    /// <summary>Changes with each file that is written, renamed or removed in these folders.</summary>
+    public static string Fingerprint(params string[] folders) => string.Join('\n',
+        from folder in folders
+        from path in FilesIn(folder, "*")
+        let file = new FileInfo(path)
+        select file.Exists ? $"{path} {file.Length} {file.LastWriteTimeUtc.Ticks}" : path);
+
+    public static void DeleteIndexes(string folder) => Array.ForEach(FilesIn(folder, "dovecot*.index*"), File.Delete);
+
+    public string HomeOf(string user) => user == Site.Everybody ? Public : $"{root}/{user}";
+
+    public string MailOf(string user) => $"{root}/{user}/{(Driver == "maildir" ? "Maildir" : Driver)}";
+
+    public string[] MessageFiles(string user) => Array.FindAll(FilesIn(HomeOf(user), "*"), IsMessage);
+
+    public string ReadScripts(string user) => string.Concat(FilesIn($"{HomeOf(user)}/sieve", "*.sieve").Select(File.ReadAllText));
+
+    /// <summary>Removes one of the user's message files, or its second half. Returns false if there is none.</summary>
+    public bool Damage(Step step)
+    {
+        var files = MessageFiles(step.User);
+        if (files.Length == 0)
+        {
+            return false;
+        }
+
+        var path = files[step.Choice % files.Length];
+        if (step.Verb == Verb.RemoveFile)
+        {
+            File.Delete(path);
+            return true;
+        }
+
+        using var file = File.OpenWrite(path);
+        file.SetLength(file.Length / 2);
+        return true;
+    }
+
+    /// <summary>Returns false unless only this disk has the user, and the other has the same format.</summary>
+    public async Task<bool> CopyHomeAsync(string user, DovecotDisk to)
+    {
+        if (Driver != to.Driver || MessageFiles(user).Length == 0 || Path.Exists(to.HomeOf(user)))
+        {
+            return false;
+        }
+
+        (await ForeignProgram.RunAsync("cp", ["-a", HomeOf(user), to.Root])).Expect(0);
+        return true;
+    }
+
+    /// <summary>Makes a Maildir number its messages from 1 again.</summary>
+    public void ForgetUids(bool keepsUidValidity)
+    {
+        DeleteIndexes(root);
+        foreach (var path in FilesIn(root, "dovecot-uidlist"))
+        {
+            // The first line is "3 Vuidvalidity Nuidnext Gguid".
+            if (keepsUidValidity && File.ReadAllText(path).Split('\n')[0].Split(' ') is [var version, var validity, _, var guid])
+            {
+                File.WriteAllText(path, $"{version} {validity} N1 {guid}\n");
+            }
+            else
+            {
+                File.Delete(path);
+            }
+        }
+    }
+
+    // Maildir has its messages in cur and new. sdbox calls them u.UID, and mdbox has several in each m.NUMBER.
+    private static bool IsMessage(string path) =>
+        Path.GetFileName(Path.GetDirectoryName(path)) is "cur" or "new" || Path.GetFileName(path) is ['u' or 'm', '.', ..];
+
+    private static string[] FilesIn(string folder, string pattern) => System.IO.Directory.Exists(folder)
+        ? [.. System.IO.Directory.GetFiles(folder, pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)]
+        : [];
+}

@@ -1,0 +1,68 @@
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json.Nodes;
+using MailProxy.EndToEnd.Tests.Installed;
+using MailProxy.Testing.Mistakes;
+
+namespace MailProxy.EndToEnd.Tests.Mistakes;
+
+/// <summary>
+/// A store of two Dovecots, as in docs/standby.md. The test runs their <c>doveadm sync</c> itself. So it knows which step has
+/// caused a deletion, and can do without the replicator, which 2.4 lacks.
+/// </summary>
+internal sealed class ReplicatedDovecot(RealDovecot first, RealDovecot second, SiteFiles files) : RealStore(first.Id, first.Disk)
+{
+    // The exit code if mail has changed during the run.
+    private const int RunAgain = 2;
+
+    public RealDovecot First => first;
+
+    public override int ImapsPort => first.ImapsPort;
+
+    public Task InstallAsync(RealStore? imapcHost) => Task.WhenAll(first.InstallAsync(files, imapcHost), second.InstallAsync(files, imapcHost));
+
+    /// <summary>The commands that register both servers.</summary>
+    public string[] Registrations() => [Registration(first, Site.FirstServer), $"{Registration(second, Site.SecondServer)} role=standby"];
+
+    public override Task StartAsync() => Task.WhenAll(first.StartAsync(), second.StartAsync());
+
+    public override Task KillAsync() => Task.WhenAll(first.KillAsync(), second.KillAsync());
+
+    // A server that is cut off still has its mail.
+    public override async Task<IEnumerable<Find>> LookAsync(string user)
+    {
+        var finds = (await first.LookAsync(user)).ToList();
+        return [.. finds, .. (await second.LookAsync(user)).Except(finds)];
+    }
+
+    public override Task BackUpAsync(string path) => first.BackUpAsync(path);
+
+    public override Task RestoreAsync(string path) => first.RestoreAsync(path);
+
+    /// <summary>Merges the servers in both directions. Returns false if that has failed for a user.</summary>
+    public async Task<bool> ReplicateAsync()
+    {
+        using var http = files.Connect(first.Ports["doveadm"]);
+        var login = Encoding.ASCII.GetBytes($"doveadm:{InstalledCluster.DoveadmPassword}");
+        http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(login));
+        var isMerged = true;
+        foreach (var user in Site.Users.Where(user => Path.Exists(first.Files.HomeOf(user)) || Path.Exists(second.Files.HomeOf(user))))
+        {
+            isMerged &= await SyncAsync(http, user);
+        }
+
+        return isMerged;
+    }
+
+    private static string Registration(RealDovecot server, string name) =>
+        $"stores add {server.Id} 127.0.0.1 --server {name} spread=standby {string.Join(' ', server.Meta.Select(key => $"{key.Key}={key.Value}"))}";
+
+    private async Task<bool> SyncAsync(HttpClient http, string user)
+    {
+        var parameters = new { user, destination = (string[])[$"tcps:127.0.0.1:{second.Ports["dsync"]}"], timeout = 20 };
+        using var request = JsonContent.Create<object[][]>([["sync", parameters, "sync"]]);
+        using var answer = await http.PostAsync("doveadm/v1", request);
+        var result = (await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>())![0]!;
+        return (string?)result[0] != "error" || (int?)result[1]!["exitCode"] == RunAgain;
+    }
+}

@@ -1,0 +1,49 @@
+namespace MailProxy.Testing.Mistakes;
+
+/// <summary>Knows in which folder each message is, to tell when a user's own deletions look like a fault.</summary>
+internal sealed class UserFolders
+{
+    private readonly HashSet<Filed> _mail = [];
+    private readonly List<Filed[]> _copies = [];
+
+    /// <summary>How often a user has deleted the last message of a folder other than the INBOX.</summary>
+    public int Emptied { get; private set; }
+
+    /// <summary>An old copy may have the mail as it is now.</summary>
+    public void NoteCopy() => _copies.Add([.. _mail]);
+
+    /// <param name="use">The store has acknowledged it.</param>
+    public void Note(Use use)
+    {
+        var user = use.Step.User;
+        if (use.Step.Verb is Verb.Deliver or Verb.File or Verb.FileHidden)
+        {
+            _mail.Add(new(user, use.Folder, use.Id));
+        }
+        else if (use.Step.Verb == Verb.Archive)
+        {
+            var inbox = _mail.Where(one => one.User == user && one.Folder == Use.Inbox).ToList();
+            _mail.ExceptWith(inbox);
+            _mail.UnionWith(inbox.Select(one => one with { Folder = use.Folder }));
+        }
+    }
+
+    public void Remove(IEnumerable<string> ids)
+    {
+        foreach (var gone in _mail.Where(one => ids.Contains(one.Id)).ToList())
+        {
+            _mail.Remove(gone);
+            if (gone.Folder != Use.Inbox && !_mail.Any(one => one.User == gone.User && one.Folder == gone.Folder))
+            {
+                Emptied++;
+            }
+        }
+    }
+
+    /// <summary>True if a copy has mail in several folders, and all of these have lost it.</summary>
+    public bool HaveLostAll(string user) => _copies
+        .Select(copy => Array.FindAll(copy, one => one.User == user))
+        .Any(copy => copy.DistinctBy(one => one.Folder).Count() > 1 && !_mail.Overlaps(copy));
+
+    private sealed record Filed(string User, string Folder, string Id);
+}
