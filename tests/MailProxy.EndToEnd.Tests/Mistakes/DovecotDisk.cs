@@ -32,6 +32,18 @@ internal sealed class DovecotDisk(string root, Server format)
 
     public string ReadScripts(string user) => string.Concat(FilesIn($"{HomeOf(user)}/sieve", "*.sieve").Select(File.ReadAllText));
 
+    /// <summary>Makes <see cref="RealUser.PublicFolder"/>, on which everybody has all rights.</summary>
+    public void WritePublicFolder(string message)
+    {
+        var folder = $"{Public}/.News";
+        Array.ForEach([Public, folder, $"{folder}/cur", $"{folder}/new", $"{folder}/tmp"], SiteFiles.MakeOpenFolder);
+        foreach (var (name, text) in new[] { ("dovecot-acl", "anyone lrwstipekxa\n"), ("new/1.news", message) })
+        {
+            File.WriteAllText($"{folder}/{name}", text);
+            File.SetUnixFileMode($"{folder}/{name}", (UnixFileMode)0b110_110_110);
+        }
+    }
+
     /// <summary>Removes one of the user's message files, or its second half. Returns false if there is none.</summary>
     public bool Damage(Step step)
     {

@@ -21,7 +21,7 @@ internal sealed class RealCommand(MailProxyProcess process, bool tellsSteps, Fun
         if (tellsSteps)
         {
             var (step, rest) = Math.DivRem(moment * StepsOfMove, 100);
-            await Eventually.TrueAsync(() => process.HasExited || Lines > step, () => process.Output, whileWaiting);
+            await Eventually.TrueAsync(() => process.HasExited || Lines > step, () => process.Output, whileWaiting, 15);
             await Pace.PauseAsync(rest);
         }
         else
@@ -37,7 +37,7 @@ internal sealed class RealCommand(MailProxyProcess process, bool tellsSteps, Fun
     {
         var lines = Lines;
         Send(Signals.Continue);
-        await Eventually.TrueAsync(() => process.HasExited || (tellsSteps && Lines > lines), () => process.Output, whileWaiting);
+        await Eventually.TrueAsync(() => process.HasExited || (tellsSteps && Lines > lines), () => process.Output, whileWaiting, 15);
         return Send(Signals.Stop);
     }
 

@@ -16,6 +16,7 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
     private Dictionary<string, string> _meta = [];
     private SiteFiles _files = null!;
     private int? _imapcPort;
+    private bool _mayBeDamaged;
     private DovecotServer? _server;
 
     public override int ImapsPort => _first + 93;
@@ -70,7 +71,11 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
 
     public Task RegisterAsync(GuardedConsul consul) => consul.RegisterAsync(Id, _meta);
 
-    public override Task StartAsync() => _server!.StartAsync();
+    public override Task StartAsync()
+    {
+        _mayBeDamaged = true;
+        return _server!.StartAsync();
+    }
 
     public override Task KillAsync() => DisposeAsync().AsTask();
 
@@ -99,6 +104,7 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
     /// <summary>Returns false if the store has nothing that this fault could hit.</summary>
     public async Task<bool> DamageAsync(Step step)
     {
+        _mayBeDamaged = true;
         if (step.Verb is Verb.RemoveFile or Verb.CutFile)
         {
             return Files.Damage(step);
@@ -160,20 +166,10 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
 
     private async Task FillPublicFolderAsync()
     {
-        SiteFiles.MakeOpenFolder(Files.Public);
-        await File.WriteAllTextAsync($"{Files.Public}/dovecot-acl", "anyone lrwstipekxa\n");
-        using (var session = await StoreSession.OpenAsync(ImapsPort, Site.Everybody))
-        {
-            await session.AppendAsync(RealUser.PublicFolder, Letters.Message(Letters.IdOf(Site.Everybody, _first)));
-            await session.RequireAsync("LOGOUT");
-        }
-
-        await RemovePublicReaderAsync();
+        var id = Letters.IdOf(Site.Everybody, _first);
+        Files.WritePublicFolder(Letters.Message(id));
+        Xunit.Assert.Contains(id, await ReadMailAsync(Site.Everybody));
     }
-
-    // The login has made a home, which would count as a user whom the directory lacks.
-    private async Task RemovePublicReaderAsync() =>
-        (await ForeignProgram.RunAsync("rm", ["-rf", $"{Disk}/{Site.Everybody}", $"{Files.Indexes}/{Site.Everybody}"])).Expect(0);
 
     // The same files give the same mail, and most steps leave most mailboxes alone.
     private async Task<List<string>> ReadMailAsync(string user)
@@ -186,14 +182,15 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
 
         // Dovecot repairs a damaged mailbox when it is read. Only what lasts after that counts as readable.
         var ids = await ReadOnceAsync(user);
-        while (await ReadOnceAsync(user) is var again && !again.SequenceEqual(ids))
+        while (_mayBeDamaged && await ReadOnceAsync(user) is var again && !again.SequenceEqual(ids))
         {
             ids = again;
         }
 
         if (user == Site.Everybody)
         {
-            await RemovePublicReaderAsync();
+            // The login has made a home, which would count as a user whom the directory lacks.
+            (await ForeignProgram.RunAsync("rm", ["-rf", $"{Disk}/{user}", $"{Files.Indexes}/{user}"])).Expect(0);
         }
 
         _lastRead[user] = (fingerprint, ids);

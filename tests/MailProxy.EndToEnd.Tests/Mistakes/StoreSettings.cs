@@ -43,6 +43,12 @@ internal sealed class StoreSettings(SiteStore store, DovecotDisk disk, Flaw flaw
             lines.Add("imap_capability = IMAP4rev1 SASL-IR ID LITERAL+ NAMESPACE UIDPLUS");
         }
 
+        if (!Is24)
+        {
+            // Starting processes is most of what an order costs. For 2.4, these are among the lines for moves.
+            lines.Add(PageBlock.Read("dovecot.md", "Less memory and CPU")[0].With("vmail", DovecotConfiguration.MailUser).Text);
+        }
+
         if (store.Has(Feature.SharedAttachments))
         {
             var (prefix, folder) = Is24 ? ("mail_ext_attachment", "path") : ("mail_attachment", "dir");

@@ -42,7 +42,7 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
 
             await world.EndLocksAsync();
             await _oracle.UpdateAsync();
-            await new Recovery(_site, _terminal, _routes, _oracle, tally).RunAsync(_scripts);
+            await new Recovery(_site, _terminal, _routes, _oracle, tally) { SavesCommands = world is IRealWorld }.RunAsync(_scripts);
             await BringBackAsync();
             if (world is IRealWorld && !_terminal.MayRefuse)
             {
@@ -104,9 +104,9 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
         await world.EndLocksAsync();
         await _oracle.UpdateAsync();
         var line = await PrepareAsync(step);
-        _folders.NoteCopy();
+        _folders.NoteCopies(step);
         await (step.Mishap == Mishap.Stalled ? Real.StallAsync(step, line) : RunAsync(step, line));
-        _folders.NoteCopy();
+        _folders.NoteCopies(step);
         await _oracle.RequireNoLossAsync();
         if (step.FollowsAdvice)
         {
@@ -287,7 +287,7 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
         }
 
         // No command can tell this from a lost disk.
-        _terminal.MayRefuse |= _folders.HaveLostAll(step.User);
+        _terminal.MayRefuse |= _folders.HaveLostAll();
         _oracle.Outdate();
         var name = step.Verb == Verb.WriteScript ? use.ScriptName : use.Folder;
         var how = step.HasOldRoutes ? " by old routes" : "";

@@ -8,6 +8,9 @@ internal sealed partial class Recovery(Site site, Terminal terminal, Routes rout
     // A pin, a store that serves, and the merges each need a round.
     private const int Rounds = 4;
 
+    /// <summary>Leaves out commands that can show nothing new, because each real one takes seconds.</summary>
+    public bool SavesCommands { get; init; }
+
     /// <param name="scripts">The ids of the scripts, for which no Dovecot is asked.</param>
     public async Task RunAsync(IReadOnlySet<string> scripts)
     {
@@ -28,8 +31,15 @@ internal sealed partial class Recovery(Site site, Terminal terminal, Routes rout
         }
 
         await RunAsync("locate --all --pin --log-in");
+        var isAllRight = terminal.Error is null;
         foreach (var user in Site.Users)
         {
+            await routes.UpdateAsync();
+            if (SavesCommands && isAllRight && MailOf(user).All(copies => IsLive(copies, user)))
+            {
+                continue;
+            }
+
             var said = await MendAsync(user);
             await routes.UpdateAsync();
             RequireNamed(user, said, scripts);
@@ -68,12 +78,19 @@ internal sealed partial class Recovery(Site site, Terminal terminal, Routes rout
     private async Task<string> MendAsync(string user)
     {
         var said = await terminal.RunAsync($"locate {user} --log-in");
+        var previous = "";
         for (var round = 0; round < Rounds && Commands().Match(said) is { Success: true } command; round++)
         {
             var line = command.Groups[1].Value.Trim();
             var isStoreUnasked = site.Stores.Any(store => store.Server == Server.Imap);
             var option = line.Split(' ')[1] == "serve" ? " --anyway" : " --log-in";
             await RunAsync(isStoreUnasked && !line.StartsWith("user merge", StringComparison.Ordinal) ? line + option : line);
+            if (SavesCommands && terminal.Error is not null && line == previous)
+            {
+                break;
+            }
+
+            previous = line;
             said = await terminal.RunAsync($"locate {user} --log-in");
         }
 
@@ -81,11 +98,16 @@ internal sealed partial class Recovery(Site site, Terminal terminal, Routes rout
         return said;
     }
 
+    private IEnumerable<IGrouping<string, Find>> MailOf(string user) =>
+        oracle.Finds.Where(find => Letters.OwnerOf(find.Id) == user).GroupBy(find => find.Id);
+
+    private bool IsLive(IGrouping<string, Find> copies, string user) => copies.Contains(new(copies.Key, routes[user].Store, Way.Login));
+
     private void RequireNamed(string user, string said, IReadOnlySet<string> scripts)
     {
-        foreach (var copies in oracle.Finds.Where(find => Letters.OwnerOf(find.Id) == user && !scripts.Contains(find.Id)).GroupBy(find => find.Id))
+        foreach (var copies in MailOf(user).Where(copies => !scripts.Contains(copies.Key)))
         {
-            if (copies.Contains(new Find(copies.Key, routes[user].Store, Way.Login)))
+            if (IsLive(copies, user))
             {
                 tally.Add("messages at the end", "in the live mailbox");
             }

@@ -92,7 +92,8 @@ internal sealed class Scenarios(OrderMaker random)
     private Scenario DamagedStore(Verb damage, Feature needed, int round)
     {
         var deleter = round % 2 == 0 ? MoveBack : PurgeUser;
-        return new(Of(AnyStore(), Dovecot(needed)), [Do(Move), Do(Archive), Do(damage), Do(deleter), .. YearLater]);
+        Step[] steps = [Do(Move), Do(Archive), Do(damage), Do(deleter), .. YearLater];
+        return new(Of(AnyStore(), Dovecot(needed)), steps, Feature.LazyExpunge);
     }
 
     // The indexes keep the counters, so the mailbox looks as if the user had deleted all mail.

@@ -51,7 +51,7 @@ public sealed class Trial(Func<Site, IWorld> newWorld, Action<string> say)
                 say($"{outcome.Verdict} with seed {seed}: {outcome.Reason.Split('\n')[0]}");
                 failures.Enqueue(outcome);
             }
-            else if (Orders == 1)
+            else if (Orders == 1 || Option("VERBOSE") == 1)
             {
                 Show(outcome);
             }

@@ -9,8 +9,12 @@ internal sealed class UserFolders
     /// <summary>How often a user has deleted the last message of a folder other than the INBOX.</summary>
     public int Emptied { get; private set; }
 
-    /// <summary>An old copy may have the mail as it is now.</summary>
-    public void NoteCopy() => _copies.Add([.. _mail]);
+    /// <summary>Call this before and after a command. A move leaves a copy with the mail as it is now.</summary>
+    public void NoteCopies(Step step)
+    {
+        var moved = Site.Users.Where(user => step.Verb == Verb.Drain || (step.Verb is Verb.Move or Verb.MoveBack && user == step.User));
+        _copies.AddRange(moved.Select(user => _mail.Where(one => one.User == user).ToArray()));
+    }
 
     /// <param name="use">The store has acknowledged it.</param>
     public void Note(Use use)
@@ -41,9 +45,7 @@ internal sealed class UserFolders
     }
 
     /// <summary>True if a copy has mail in several folders, and all of these have lost it.</summary>
-    public bool HaveLostAll(string user) => _copies
-        .Select(copy => Array.FindAll(copy, one => one.User == user))
-        .Any(copy => copy.DistinctBy(one => one.Folder).Count() > 1 && !_mail.Overlaps(copy));
+    public bool HaveLostAll() => _copies.Any(copy => copy.DistinctBy(one => one.Folder).Count() > 1 && !_mail.Overlaps(copy));
 
     private sealed record Filed(string User, string Folder, string Id);
 }
