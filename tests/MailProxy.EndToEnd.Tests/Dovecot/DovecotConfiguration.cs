@@ -142,7 +142,8 @@ internal static class DovecotConfiguration
         return (
             string.Concat(plugins.Select(plugin => $"mail_plugins = $mail_plugins {plugin.Name}\n")),
             string.Concat(plugins.Select(plugin => $"plugin {{\n{plugin.Setting}\n}}\n")),
-            string.Concat(forImap.Select(plugin => $"protocol imap {{\n  mail_plugins = $mail_plugins imap_{plugin.Name}\n}}\n")));
+            string.Concat(forImap.Select(
+                plugin => $"protocol imap {{\n  mail_plugins = $mail_plugins imap_{plugin.Name}\n}}\n")));
     }
 
     private static string WithoutRoot(string group)

@@ -23,8 +23,8 @@ internal sealed record DovecotOptions(string Folder, int FirstPort, DovecotTls T
     public DovecotSetup Setup { get; init; }
 
     /// <summary>
-    /// Dovecot 2.4 instead of 2.3, with the manual's configuration and TLS. It needs <see cref="Dovecot24.CanRun"/>, and sees only
-    /// the folder above <see cref="Folder"/>.
+    /// Dovecot 2.4 instead of 2.3, with the manual's configuration and TLS. It needs <see cref="Dovecot24.CanRun"/>,
+    /// and sees only the folder above <see cref="Folder"/>.
     /// </summary>
     public bool Is24 { get; init; }
 

@@ -30,6 +30,8 @@ internal sealed record DovecotPlugin(string Name, string Setting, string Setting
     /// <summary>With one key for all users. The arguments are paths of PEM files.</summary>
     public static DovecotPlugin MailCrypt(string publicKey, string privateKey) => new(
         "mail_crypt",
-        $"mail_crypt_global_public_key = <{publicKey}\nmail_crypt_global_private_key = <{privateKey}\nmail_crypt_save_version = 2",
-        $"crypt_global_public_key_file = {publicKey}\ncrypt_global_private_key main {{\n  crypt_private_key_file = {privateKey}\n}}");
+        $"mail_crypt_global_public_key = <{publicKey}\nmail_crypt_global_private_key = <{privateKey}\n"
+            + "mail_crypt_save_version = 2",
+        $"crypt_global_public_key_file = {publicKey}\n"
+            + $"crypt_global_private_key main {{\n  crypt_private_key_file = {privateKey}\n}}");
 }

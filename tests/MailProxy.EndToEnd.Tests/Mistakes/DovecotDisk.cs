@@ -30,7 +30,8 @@ internal sealed class DovecotDisk(string root, Server format)
 
     public string[] MessageFiles(string user) => Array.FindAll(FilesIn(HomeOf(user), "*"), IsMessage);
 
-    public string ReadScripts(string user) => string.Concat(FilesIn($"{HomeOf(user)}/sieve", "*.sieve").Select(File.ReadAllText));
+    public string ReadScripts(string user) =>
+        string.Concat(FilesIn($"{HomeOf(user)}/sieve", "*.sieve").Select(File.ReadAllText));
 
     /// <summary>Makes <see cref="RealUser.PublicFolder"/>, on which everybody has all rights.</summary>
     public void WritePublicFolder(string message)
@@ -84,7 +85,8 @@ internal sealed class DovecotDisk(string root, Server format)
         foreach (var path in FilesIn(root, "dovecot-uidlist"))
         {
             // The first line is "3 Vuidvalidity Nuidnext Gguid".
-            if (keepsUidValidity && File.ReadAllText(path).Split('\n')[0].Split(' ') is [var version, var validity, _, var guid])
+            var header = File.ReadAllText(path).Split('\n')[0].Split(' ');
+            if (keepsUidValidity && header is [var version, var validity, _, var guid])
             {
                 File.WriteAllText(path, $"{version} {validity} N1 {guid}\n");
             }

@@ -19,8 +19,8 @@ public sealed class MistakeTests(ITestOutputHelper output)
         var trial = new Trial(site => new RealWorld(site), output.WriteLine)
         {
             Orders = 1,
-            Steps = 10,
-            Seed = 26, // It has both kinds of store, and loses mail without the gates.
+            Steps = 5,
+            Seed = 2, // A purge deletes attachments that both stores share, which loses mail without rule 1.
             Shorten = 0,
             IsReal = true,
             AtOnce = Math.Min(2 * Environment.ProcessorCount, 8),

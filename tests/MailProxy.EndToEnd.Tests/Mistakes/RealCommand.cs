@@ -8,7 +8,8 @@ namespace MailProxy.EndToEnd.Tests.Mistakes;
 /// <param name="tellsSteps">True if it prints a line for each step.</param>
 /// <param name="hasLock">Tells when it has begun its work. A moment before that would hit only the start of .NET.</param>
 /// <param name="whileWaiting">Is called again and again while the test waits for the command.</param>
-internal sealed class RealCommand(MailProxyProcess process, bool tellsSteps, Func<Task<bool>> hasLock, Action whileWaiting) : ICommand
+internal sealed class RealCommand(
+    MailProxyProcess process, bool tellsSteps, Func<Task<bool>> hasLock, Action whileWaiting) : ICommand
 {
     private const int StepsOfMove = 7;
 
@@ -26,7 +27,8 @@ internal sealed class RealCommand(MailProxyProcess process, bool tellsSteps, Fun
         }
         else
         {
-            await Eventually.TrueAsync(async () => process.HasExited || await hasLock(), () => process.Output, whileWaiting, everyMilliseconds: 50);
+            await Eventually.TrueAsync(
+                async () => process.HasExited || await hasLock(), () => process.Output, whileWaiting, everyMilliseconds: 50);
             await Pace.PauseAsync(moment * moment / 8);
         }
 
@@ -37,7 +39,8 @@ internal sealed class RealCommand(MailProxyProcess process, bool tellsSteps, Fun
     {
         var lines = Lines;
         Send(Signals.Continue);
-        await Eventually.TrueAsync(() => process.HasExited || (tellsSteps && Lines > lines), () => process.Output, whileWaiting, 15);
+        await Eventually.TrueAsync(
+            () => process.HasExited || (tellsSteps && Lines > lines), () => process.Output, whileWaiting, 15);
         return Send(Signals.Stop);
     }
 

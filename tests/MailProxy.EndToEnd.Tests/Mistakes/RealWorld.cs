@@ -53,6 +53,8 @@ internal sealed class RealWorld : IRealWorld
 
     public bool HasStall => _network.HasStall;
 
+    private int Servers => _stores.Count + _stores.Values.OfType<ReplicatedDovecot>().Count();
+
     private RealStore First => _stores[_site.Stores[0].Id];
 
     private IEnumerable<(string Folder, string Store)> SetAsideFolders =>
@@ -135,10 +137,12 @@ internal sealed class RealWorld : IRealWorld
         return Eventually.TrueAsync(() => woken.All(one => one.HasEnded) || Stopwatch.GetElapsedTime(began) > LongestStall);
     }
 
-    public async Task<bool> DamageAsync(string store, Step step) => _stores[store] is RealDovecot dovecot && await dovecot.DamageAsync(step);
+    public async Task<bool> DamageAsync(string store, Step step) =>
+        _stores[store] is RealDovecot dovecot && await dovecot.DamageAsync(step);
 
     public async Task<bool> CopyHomeAsync(string user, string from, string to) =>
-        (_stores[from], _stores[to]) is (RealDovecot source, RealDovecot target) && await source.Files.CopyHomeAsync(user, target.Files);
+        (_stores[from], _stores[to]) is (RealDovecot source, RealDovecot target)
+            && await source.Files.CopyHomeAsync(user, target.Files);
 
     public void SetReachable(string store, bool isReachable)
     {
@@ -157,7 +161,10 @@ internal sealed class RealWorld : IRealWorld
 
     public async Task<bool> UseAsync(Use use, Action<string> deleting)
     {
-        var user = new RealUser(use, _ports, _stores[use.Store], deleting) { SendsAttachments = _site.Has(Feature.SharedAttachments) };
+        var user = new RealUser(use, _ports, _stores[use.Store], deleting)
+        {
+            SendsAttachments = _site.Has(Feature.SharedAttachments),
+        };
         var isDone = await user.TryAsync();
         (First as RealDovecot)?.ForgetUids();
         return isDone;
@@ -285,8 +292,7 @@ internal sealed class RealWorld : IRealWorld
         [.. (await _consul.ListAsync("session/list")).Where(one => (string?)one["Behavior"] == "release").Select(one => $"{one["ID"]}")];
 
     private Task AwaitStoresAsync() => Eventually.TrueAsync(async () =>
-        (await _consul.ListAsync("health/service/mail-store")).Count(IsUp) == _stores.Count + (_site.Has(Feature.Replica) ? 1 : 0),
-        everyMilliseconds: 100);
+        (await _consul.ListAsync("health/service/mail-store")).Count(IsUp) == Servers, everyMilliseconds: 100);
 
     private static bool IsUp(JsonNode service) => service["Checks"]!.AsArray().All(check => (string?)check!["Status"] != "critical");
 

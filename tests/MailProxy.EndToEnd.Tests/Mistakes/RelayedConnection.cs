@@ -8,7 +8,7 @@ namespace MailProxy.EndToEnd.Tests.Mistakes;
 /// <param name="stallsNow">Is asked before each write of the client is passed on.</param>
 internal sealed class RelayedConnection(object server, Socket client, Func<bool> stallsNow) : IDisposable
 {
-    private readonly Socket _upstream = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+    private readonly Socket _upstream = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private volatile TaskCompletionSource? _stall;
 
     public object Server => server;
@@ -21,7 +21,7 @@ internal sealed class RelayedConnection(object server, Socket client, Func<bool>
     {
         try
         {
-            client.NoDelay = true;
+            client.NoDelay = _upstream.NoDelay = true;
             await _upstream.ConnectAsync(IPAddress.Loopback, target);
             await Task.WhenAll(PassAsync(client, _upstream), PassAsync(_upstream, client));
         }

@@ -31,7 +31,7 @@ internal sealed class RelayedNetwork : IAsyncDisposable
         return relay.Port;
     }
 
-    /// <summary>After clients have written so often to a service, the next connection that writes stalls. Null cancels that.</summary>
+    /// <summary>After so many writes to a service, the next connection that writes stalls. Null cancels that.</summary>
     public void PrepareStall(Service? service, int writes = 0)
     {
         lock (_lock)
@@ -98,7 +98,8 @@ internal sealed class RelayedNetwork : IAsyncDisposable
         {
             while (true)
             {
-                var connection = new RelayedConnection(relay.Server, await listener.AcceptSocketAsync(), () => StallsNow(relay.Service));
+                var client = await listener.AcceptSocketAsync();
+                var connection = new RelayedConnection(relay.Server, client, () => StallsNow(relay.Service));
                 _connections[connection] = connection.RunAsync(relay.Target);
             }
         }

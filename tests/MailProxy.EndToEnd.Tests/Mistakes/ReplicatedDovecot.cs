@@ -10,7 +10,8 @@ namespace MailProxy.EndToEnd.Tests.Mistakes;
 /// A store of two Dovecots, as in docs/standby.md. The test runs their <c>doveadm sync</c> itself. So it knows which step has
 /// caused a deletion, and can do without the replicator, which 2.4 lacks.
 /// </summary>
-internal sealed class ReplicatedDovecot(RealDovecot first, RealDovecot second, SiteFiles files) : RealStore(first.Id, first.Disk)
+internal sealed class ReplicatedDovecot(RealDovecot first, RealDovecot second, SiteFiles files)
+    : RealStore(first.Id, first.Disk)
 {
     // The exit code if mail has changed during the run.
     private const int RunAgain = 2;
@@ -19,10 +20,12 @@ internal sealed class ReplicatedDovecot(RealDovecot first, RealDovecot second, S
 
     public override int ImapsPort => first.ImapsPort;
 
-    public Task InstallAsync(RealStore? imapcHost) => Task.WhenAll(first.InstallAsync(files, imapcHost), second.InstallAsync(files, imapcHost));
+    public Task InstallAsync(RealStore? imapcHost) =>
+        Task.WhenAll(first.InstallAsync(files, imapcHost), second.InstallAsync(files, imapcHost));
 
     /// <summary>The commands that register both servers.</summary>
-    public string[] Registrations() => [Registration(first, Site.FirstServer), $"{Registration(second, Site.SecondServer)} role=standby"];
+    public string[] Registrations() =>
+        [Registration(first, Site.FirstServer), $"{Registration(second, Site.SecondServer)} role=standby"];
 
     public override Task StartAsync() => Task.WhenAll(first.StartAsync(), second.StartAsync());
 
@@ -46,7 +49,7 @@ internal sealed class ReplicatedDovecot(RealDovecot first, RealDovecot second, S
         var login = Encoding.ASCII.GetBytes($"doveadm:{InstalledCluster.DoveadmPassword}");
         http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(login));
         var isMerged = true;
-        foreach (var user in Site.Users.Where(user => Path.Exists(first.Files.HomeOf(user)) || Path.Exists(second.Files.HomeOf(user))))
+        foreach (var user in Site.Users.Where(HasHome))
         {
             isMerged &= await SyncAsync(http, user);
         }
@@ -55,7 +58,10 @@ internal sealed class ReplicatedDovecot(RealDovecot first, RealDovecot second, S
     }
 
     private static string Registration(RealDovecot server, string name) =>
-        $"stores add {server.Id} 127.0.0.1 --server {name} spread=standby {string.Join(' ', server.Meta.Select(key => $"{key.Key}={key.Value}"))}";
+        $"stores add {server.Id} 127.0.0.1 --server {name} spread=standby "
+        + string.Join(' ', server.Meta.Select(key => $"{key.Key}={key.Value}"));
+
+    private bool HasHome(string user) => Path.Exists(first.Files.HomeOf(user)) || Path.Exists(second.Files.HomeOf(user));
 
     private async Task<bool> SyncAsync(HttpClient http, string user)
     {

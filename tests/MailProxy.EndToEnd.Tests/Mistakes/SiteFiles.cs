@@ -115,7 +115,11 @@ internal sealed class SiteFiles : IDisposable
     {
         var handler = new SocketsHttpHandler { UseProxy = false };
         handler.SslOptions.ClientCertificateContext = ProxyIdentity;
-        handler.SslOptions.CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        handler.SslOptions.CertificateChainPolicy = new()
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+        };
         handler.SslOptions.CertificateChainPolicy.CustomTrustStore.AddRange(Authority.Authorities);
         return new(handler) { BaseAddress = new($"https://{Loopback}:{port}") };
     }

@@ -6,7 +6,7 @@ using MailProxy.EndToEnd.Tests.Dovecot;
 
 namespace MailProxy.EndToEnd.Tests.Mistakes;
 
-/// <summary>An IMAP session at a store, with the proxies' account. Unlike MailKit, it can open a folder that LIST hides.</summary>
+/// <summary>IMAP at a store, with the proxies' account. Unlike MailKit, it can open a folder that LIST hides.</summary>
 internal sealed class StoreSession : IDisposable
 {
     // No test message has a line that begins with this, so literals need no parsing.
@@ -30,7 +30,8 @@ internal sealed class StoreSession : IDisposable
         try
         {
             await socket.ConnectAsync(IPAddress.Loopback, port);
-            stream = new(new NetworkStream(socket, ownsSocket: true), false, (_, certificate, _, _) => certificate?.Subject == "CN=localhost");
+            stream = new(
+                new NetworkStream(socket, ownsSocket: true), false, (_, certificate, _, _) => certificate?.Subject == "CN=localhost");
             await stream.AuthenticateAsClientAsync("localhost");
             var session = new StoreSession(stream);
             var login = Encoding.ASCII.GetBytes($"{user}\0{DovecotOptions.MasterUser}\0{DovecotOptions.MasterPassword}");
@@ -45,7 +46,7 @@ internal sealed class StoreSession : IDisposable
         }
     }
 
-    /// <summary>Returns the untagged responses. Null if the store refuses or hangs up, as Dovecot does at a damaged message.</summary>
+    /// <summary>Returns the responses. Null if the store refuses, or hangs up as Dovecot does at a damaged message.</summary>
     public async Task<string?> TryAsync(string command) => await AskAsync(command) is (true, var text) ? text : null;
 
     public async Task<string> RequireAsync(string command)

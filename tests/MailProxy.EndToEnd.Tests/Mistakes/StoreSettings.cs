@@ -32,7 +32,8 @@ internal sealed class StoreSettings(SiteStore store, DovecotDisk disk, Flaw flaw
     /// <param name="imapcPort">The IMAPS port of the old server that is no Dovecot, if there is one.</param>
     public string Lines(SiteFiles files, Dictionary<string, int> ports, int? imapcPort)
     {
-        List<string> lines = [MovingIn(store.IsDovecot ? imapcPort : null), Is24 ? Storage24() : Storage(), "mail_fsync = never"];
+        List<string> lines =
+            [MovingIn(store.IsDovecot ? imapcPort : null), Is24 ? Storage24() : Storage(), "mail_fsync = never"];
         if (store.IsDovecot)
         {
             Func<string, int, int, string> forMoves = Is24 ? Dovecot24.ForMoves : DovecotConfiguration.ForMoves;
@@ -46,7 +47,8 @@ internal sealed class StoreSettings(SiteStore store, DovecotDisk disk, Flaw flaw
         if (!Is24)
         {
             // Starting processes is most of what an order costs. For 2.4, these are among the lines for moves.
-            lines.Add(PageBlock.Read("dovecot.md", "Less memory and CPU")[0].With("vmail", DovecotConfiguration.MailUser).Text);
+            var block = PageBlock.Read("dovecot.md", "Less memory and CPU")[0];
+            lines.Add(block.With("vmail", DovecotConfiguration.MailUser).Text);
         }
 
         if (store.Has(Feature.SharedAttachments))
@@ -117,7 +119,9 @@ internal sealed class StoreSettings(SiteStore store, DovecotDisk disk, Flaw flaw
 
     private string PublicNamespace()
     {
-        var place = Is24 ? $"mail_driver = maildir\nmail_path = {disk.Public}\nmail_index_path =" : $"location = maildir:{disk.Public}";
+        var place = Is24
+            ? $"mail_driver = maildir\nmail_path = {disk.Public}\nmail_index_path ="
+            : $"location = maildir:{disk.Public}";
 
         // NAMESPACE does not name a hidden one, so its folders look like the user's own.
         var hiding = flaw == Flaw.PublicFolder ? "hidden = yes\nlist = children" : "";

@@ -35,7 +35,8 @@ internal sealed partial class Advice(IWorld world, Terminal terminal, Oracle ora
     private static partial Regex Placeholder();
 
     // These give up mail, an account or a store on purpose, or state a fact that the operator has not checked.
-    [GeneratedRegex(@"^(user (erase|lock)|set-aside delete|stores (remove|offline)|servers caught-up)|--(force|restarted|skip-damaged)|\blost\b")]
+    [GeneratedRegex(@"^(user (erase|lock)|set-aside delete|stores (remove|offline)|servers caught-up)"
+        + @"|--(force|restarted|skip-damaged)|\blost\b")]
     private static partial Regex NeedsDecision();
 
     private async Task RunAsync(string line)

@@ -35,7 +35,8 @@ internal static class Choices
     {
         object[] dovecots = [Version23, Server.Maildir, Server.Sdbox, Server.Mdbox, .. Features];
         object[] faults = [MailDiskLost, Mishap.Stalled, .. Enum.GetValues<Verb>().Where(verb => verb >= Verb.RemoveFile)];
-        return [.. RareIn(Dovecots, dovecots), .. RareIn(Faults, faults), .. RareIn(Operator, [PrintedCommand, Verb.PassYear])];
+        object[] habits = [PrintedCommand, Verb.PassYear];
+        return [.. RareIn(Dovecots, dovecots), .. RareIn(Faults, faults), .. RareIn(Operator, habits)];
 
         IEnumerable<string> RareIn(string row, object[] choices) =>
             choices.Select(choice => $"{choice}").Where(choice => tally[row, choice] < Least);

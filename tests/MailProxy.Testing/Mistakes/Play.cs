@@ -42,7 +42,8 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
 
             await world.EndLocksAsync();
             await _oracle.UpdateAsync();
-            await new Recovery(_site, _terminal, _routes, _oracle, tally) { SavesCommands = world is IRealWorld }.RunAsync(_scripts);
+            var recovery = new Recovery(_site, _terminal, _routes, _oracle, tally) { SavesCommands = world is IRealWorld };
+            await recovery.RunAsync(_scripts);
             await BringBackAsync();
             if (world is IRealWorld && !_terminal.MayRefuse)
             {

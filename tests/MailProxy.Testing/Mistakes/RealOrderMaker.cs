@@ -29,15 +29,19 @@ internal sealed class RealOrderMaker(int seed)
         ];
         var planned = scenario.Steps.Count(step => step.IsCommand || step.IsFault || step.Verb == PassYear);
         var order = _maker.Continue(site, opening, Math.Max(0, length - planned));
-        var steps = order.Steps.Select(step => opening.Contains(step) ? step : Vary(step, site));
-        return order with { Steps = [.. steps.Select(step => step with { FollowsAdvice = step.IsCommand && _maker.Chance(80) })] };
+        var steps = order.Steps
+            .Select(step => opening.Contains(step) ? step : Vary(step, site))
+            .Select(step => step with { FollowsAdvice = step.IsCommand && _maker.Chance(80) });
+        return order with { Steps = [.. steps] };
     }
 
     private Site Equip(Scenario scenario)
     {
         var site = scenario.Site;
-        var stores = site.Stores.Select(store => Equip(store, site.Flaw, scenario.Excluded));
-        return site with { Stores = [.. stores.Select((store, index) => store with { Id = $"{store.Server}-{index + 1}".ToLowerInvariant() })] };
+        var stores = site.Stores
+            .Select(store => Equip(store, site.Flaw, scenario.Excluded))
+            .Select((store, index) => store with { Id = $"{store.Server}-{index + 1}".ToLowerInvariant() });
+        return site with { Stores = [.. stores] };
     }
 
     private SiteStore Equip(SiteStore store, Flaw flaw, Feature excluded)
@@ -74,7 +78,8 @@ internal sealed class RealOrderMaker(int seed)
         if (step.Other is { } other)
         {
             // A replica would copy the damage later, which would look like the fault of a command.
-            return step with { Other = other.LosesDisk && site.Has(Feature.Replica) ? other with { Verb = DeletePin, Snapshot = null } : other };
+            var wouldSpread = other.LosesDisk && site.Has(Feature.Replica);
+            return wouldSpread ? step with { Other = other with { Verb = DeletePin, Snapshot = null } } : step;
         }
 
         return step switch

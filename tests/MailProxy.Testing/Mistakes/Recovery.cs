@@ -101,7 +101,8 @@ internal sealed partial class Recovery(Site site, Terminal terminal, Routes rout
     private IEnumerable<IGrouping<string, Find>> MailOf(string user) =>
         oracle.Finds.Where(find => Letters.OwnerOf(find.Id) == user).GroupBy(find => find.Id);
 
-    private bool IsLive(IGrouping<string, Find> copies, string user) => copies.Contains(new(copies.Key, routes[user].Store, Way.Login));
+    private bool IsLive(IGrouping<string, Find> copies, string user) =>
+        copies.Contains(new(copies.Key, routes[user].Store, Way.Login));
 
     private void RequireNamed(string user, string said, IReadOnlySet<string> scripts)
     {

@@ -2,7 +2,7 @@ using static MailProxy.Testing.Mistakes.Verb;
 
 namespace MailProxy.Testing.Mistakes;
 
-/// <summary>The beginnings of real orders. A loss needs several steps that meet, which chance alone makes too rarely.</summary>
+/// <summary>The beginnings of real orders. A loss needs several steps that meet, which is too rare by chance.</summary>
 internal sealed class Scenarios(OrderMaker random)
 {
     // Only this shows whether a set-aside file was made to expire.
@@ -69,7 +69,8 @@ internal sealed class Scenarios(OrderMaker random)
     private Scenario StalledConnection(Service service)
     {
         var stalled = Do(Move) with { Mishap = Mishap.Stalled, Service = service, Moment = random.Below(100), Purges = true };
-        Step[] steps = [stalled, Do(random.OneOf(Resume, Abort)), Do(Deliver), Do(MoveBack), Do(Verb.File, choice: 1), Do(Wake)];
+        var repair = Do(random.OneOf(Resume, Abort));
+        Step[] steps = [stalled, repair, Do(Deliver), Do(MoveBack), Do(Verb.File, choice: 1), Do(Wake)];
         return new(Of(Dovecot(), Dovecot()), steps);
     }
 

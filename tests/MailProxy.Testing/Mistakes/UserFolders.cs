@@ -12,7 +12,12 @@ internal sealed class UserFolders
     /// <summary>Call this before and after a command. A move leaves a copy with the mail as it is now.</summary>
     public void NoteCopies(Step step)
     {
-        var moved = Site.Users.Where(user => step.Verb == Verb.Drain || (step.Verb is Verb.Move or Verb.MoveBack && user == step.User));
+        var moved = step.Verb switch
+        {
+            Verb.Drain => Site.Users,
+            Verb.Move or Verb.MoveBack => [step.User],
+            _ => [],
+        };
         _copies.AddRange(moved.Select(user => _mail.Where(one => one.User == user).ToArray()));
     }
 
