@@ -19,6 +19,8 @@ jobs:
         script:
           - chaos/mistakes
           - chaos/mistakes --real
+          - chaos/mistakes --without-rule 1
+          - chaos/mistakes --without-rule 3
           - chaos/move-chaos
           - chaos/dovecot-chaos
           - chaos/server-chaos
