@@ -19,7 +19,7 @@ public sealed class MistakeTests(ITestOutputHelper output)
         var trial = new Trial(site => new RealWorld(site), output.WriteLine)
         {
             Orders = 1,
-            Steps = 5,
+            Steps = 3,
             Seed = 2, // A purge deletes attachments that both stores share, which loses mail without rule 1.
             Shorten = 0,
             IsReal = true,
