@@ -75,21 +75,15 @@ internal sealed class SetAsideDeletion(MoveContext context, LockedMail lockedMai
         if (found.Keeper is { } keeper)
         {
             await context.Clients.AskAsync(keeper.Store, client => client.DeleteSetAsideAsync(found.File.Name, stop));
-            return;
         }
-
-        // The file goes before its hint, so that a failure cannot hide a doubtful file from other machines.
-        new SetAsideFolder(context.Deleting.SetAsideFolder, floor: 0, context.Time).Delete(found.File);
-        try
+        else if (found.File.IsDoubtful)
         {
-            if (found.File.IsDoubtful)
-            {
-                await context.Routes.SetAside.DeleteAsync(found.File, stop);
-            }
+            await context.SetAside.DeleteAsync(found.File);
         }
-        catch (MoveException exception)
+        else
         {
-            throw new MoveException($"It is gone, but Consul still names it: {exception.Message}", exception);
+            // Such a file has no hint, and a proxy that runs the schedule may not write where hints are.
+            new SetAsideFolder(context.Deleting.SetAsideFolder, floor: 0, context.Time).Delete(found.File);
         }
     }
 }
