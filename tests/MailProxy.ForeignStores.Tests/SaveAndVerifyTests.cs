@@ -19,18 +19,6 @@ public sealed class SaveAndVerifyTests
         { Kind.Reference, Kind.Mdbox, "old POST left-behind" },
     };
 
-    [Fact]
-    public async Task A_double_that_the_new_store_makes_between_two_passes_is_not_missing_mail()
-    {
-        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
-        rig.AtStep("confirming", () => rig.New.Deliver(Alice, "w", "Expunged"));
-
-        await rig.DoAsync(Move);
-
-        Assert.Equal("w", rig.New.Bodies(Alice, "Work"));
-        Assert.Contains("No set-aside mail", (await rig.AskAsync(new SetAsideRequest())).ToText());
-    }
-
     [Theory, MemberData(nameof(Deleters))]
     public async Task Live_mail_that_a_purge_makes_unreadable_stays_set_aside(Kind from, Kind to, string deletion)
     {

@@ -75,7 +75,9 @@ internal sealed class Review
         await CompareAsync(compare);
         if (Missing.Count > 0)
         {
-            // The user may have moved a message into a folder that had been read already.
+            // The user may have moved a message into a folder that had been read already. And a session that is older than
+            // a folder which lazy_expunge has made may go on showing it empty.
+            await Live.EndSessionsAsync();
             LiveMailbox = await Live.ReadAsync(stop);
             await CompareAsync(compare);
         }
@@ -131,11 +133,6 @@ internal sealed class Review
         }
 
         await ReadAtBothAsync(Going, stop);
-
-        // lazy_expunge keeps what a pass has deleted, under a new GUID. The original was paired by its own, and so not read.
-        var read = Present.Select(mail => mail.Digest).ToHashSet();
-        var sizes = Going.Where(mail => !read.Contains(mail.Digest)).Select(mail => mail.Message.Size).ToHashSet();
-        await Live.DigestAsync(Present.Where(mail => sizes.Contains(mail.Message.Size)), stop);
     }
 
     private Task ReadAtBothAsync(List<Mail> copied, CancellationToken stop)
