@@ -79,7 +79,8 @@ internal sealed class UserMerge(MoveContext context, string? typedOldName, Comma
         if (result is null)
         {
             await report.CopierOutput.WriteLineAsync(
-                $"{copies.Old.Id} has taken no mail for {_oldName ?? live.User} since the move. To add what the live mailbox has lost or deleted since, give --all.");
+                $"{copies.Old.Id} has taken no mail for {_oldName ?? live.User} since the move. "
+                + "To add what the live mailbox has lost or deleted since, give --all.");
             return;
         }
 

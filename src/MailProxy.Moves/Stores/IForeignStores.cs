@@ -28,7 +28,8 @@ internal interface IForeignStores
     Task<IReadOnlyList<int>> ListBusyProcessesAsync(MoveContext context, StoreNode store, string address, CancellationToken stop);
 
     /// <summary>Returns the public folders with mail that some of these users see. It logs in as each of them.</summary>
-    Task<IReadOnlyList<PublicFolder>> ListPublicFoldersAsync(MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop);
+    Task<IReadOnlyList<PublicFolder>> ListPublicFoldersAsync(
+        MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop);
 
     /// <summary>The same, but counts only messages that none of these users finds in a public folder of the store where they live.</summary>
     Task<IReadOnlyList<PublicFolder>> ListUncopiedPublicFoldersAsync(
