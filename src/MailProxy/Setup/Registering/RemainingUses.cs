@@ -65,20 +65,22 @@ internal sealed class RemainingUses(ClusterView cluster, TextWriter output)
         await using var context = cluster.OpenMoves(OperationCommand.Operator);
         await context.StartAsync(stop);
         var store = context.NodeOf(id);
-        if (store is not null && await StoreRemains.FindAsync(context, store, [], stop) is { Count: > 0 } remains)
-        {
-            return string.Join(' ', remains);
-        }
-
         if (store is not null && !StoreKinds.HasMailboxes(store))
         {
             output.WriteLine(BlindSpots.NoteOf(id));
             return null;
         }
 
+        List<string> doubts = store is null ? [] : [.. await StoreRemains.FindAsync(context, store, [], stop)];
         if (store is null || StoreKinds.Of(store) == Moves.Stores.StoreKind.Imap)
         {
-            return $"{id} cannot tell whether it has mail that users lack. Look for that with 'mailproxy locate --all --log-in', and set it offline.";
+            doubts.Add(
+                $"{id} cannot tell whether it has mail that users lack. Look for that with 'mailproxy locate --all --log-in', and set it offline.");
+        }
+
+        if (doubts.Count > 0)
+        {
+            return string.Join(' ', doubts);
         }
 
         var locator = new Locator(context, LocateLogins.AtOwnStore);
