@@ -104,6 +104,25 @@ public sealed class SaveAndVerifyTests
     }
 
     [Fact]
+    public async Task The_merge_that_a_refused_move_back_names_lets_it_go_on()
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        await rig.DoAsync(Move);
+        var message = rig.New.Disk[Alice, "INBOX"].Messages[1];
+        rig.New.Disk[Alice, "Work"] = rig.New.Disk[Alice, "Work"].Append(message);
+        rig.New.Expunge(Alice, 1);
+        rig.New.DamagedGuids.Add(message.Guid);
+        var back = Move with { Store = "old", SkipDamaged = true };
+        Assert.Contains("--from old --all", await rig.FailAsync(back));
+
+        await rig.DoAsync(new MergeUserRequest { User = Alice, From = "old", All = true });
+        await rig.DoAsync(back);
+
+        Assert.Equal("old", await rig.WhereAsync());
+        Assert.Equal("b a", rig.Old.Bodies(Alice));
+    }
+
+    [Fact]
     public async Task A_move_back_keeps_its_file_until_the_store_has_returned_the_mail()
     {
         await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);

@@ -133,6 +133,11 @@ internal sealed class Review
         }
 
         await ReadAtBothAsync(Going, stop);
+
+        // A merge gives a new GUID to the message that it adds beside an unreadable one.
+        var read = Present.Where(mail => mail.Digest != 0).Select(mail => mail.Digest).ToHashSet();
+        var sizes = Going.Where(mail => !read.Contains(mail.Digest)).Select(mail => mail.Message.Size).ToHashSet();
+        await Live.DigestAsync(Present.FindAll(mail => mail.IsUnread && sizes.Contains(mail.Message.Size)), stop);
     }
 
     private Task ReadAtBothAsync(List<Mail> copied, CancellationToken stop)

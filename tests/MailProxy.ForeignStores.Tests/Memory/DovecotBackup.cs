@@ -92,7 +92,7 @@ internal sealed class DovecotBackup(MemoryStore source, MemoryDovecot target, st
                     continue;
                 }
 
-                if (source.Damaged.Contains(message.Body))
+                if (source.IsDamaged(message))
                 {
                     return TemporaryFailure;
                 }

@@ -78,6 +78,11 @@ internal class MemoryStore
     /// <summary>The bodies of the messages that are listed, but cannot be read.</summary>
     public HashSet<string> Damaged { get; } = [];
 
+    /// <summary>The GUIDs of messages that cannot be read, although another with the same body can.</summary>
+    public HashSet<uint> DamagedGuids { get; } = [];
+
+    public bool IsDamaged(StoredMessage message) => Damaged.Contains(message.Body) || DamagedGuids.Contains(message.Guid);
+
     /// <summary>The store's registration in Consul.</summary>
     public Dictionary<string, string> Meta { get; } = new()
     {

@@ -37,7 +37,7 @@ internal sealed partial class SelectedFolder(MemoryStore store, string user, str
                 continue;
             }
 
-            if (store.Damaged.Contains(message.Body) && items.Any(item => item.StartsWith("BODY", StringComparison.Ordinal)))
+            if (store.IsDamaged(message) && items.Any(item => item.StartsWith("BODY", StringComparison.Ordinal)))
             {
                 return "NO [SERVERBUG] The message cannot be read.";
             }
