@@ -17,7 +17,8 @@ internal sealed class ForeignMerge(ForeignStoreAccess access, MoveContext contex
         var present = mailbox.AllMail();
         await Task.WhenAll(source.DigestAsync(old.Mail, stop), live.DigestAsync(present, stop));
 
-        var lacking = Matching.FindUnpaired(old.Mail, present);
+        var usersMail = old.Mail.FindAll(old.IsUsers);
+        var lacking = Matching.FindUnpaired(usersMail, present);
         var record = all ? null : old.Record;
         var scripts = (await source.ReadScriptsAsync(stop) ?? Scripts.None).All.Where(script => script.Digest != Probes.Script.Digest);
         var wanted = lacking.FindAll(mail => record is null || record.IsLate(mail));
@@ -26,7 +27,7 @@ internal sealed class ForeignMerge(ForeignStoreAccess access, MoveContext contex
             {
                 var adder = new MailAdder(live, session, mailbox, createsFolders: true)
                 {
-                    Present = old.Mail.Count - lacking.Count,
+                    Present = usersMail.Count - lacking.Count,
                     Spare = Matching.FindUnpaired(present, old.Mail).CountBy(mail => mail.Digest).ToDictionary(),
                 };
                 await adder.CopyAsync(source, wanted, stop);
