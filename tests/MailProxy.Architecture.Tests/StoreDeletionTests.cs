@@ -20,7 +20,7 @@ public sealed class StoreDeletionTests
     [Theory]
     [InlineData(@"\bCopyRemoval\.", "ChangeMoves StagedCopy")]
     [InlineData(@"\.PurgeLeftBehindAsync\b", "ReferenceOldCopy")]
-    [InlineData(@"\.DropStagedAsync\b", "MoveRoutes StoreApiMover UserErase UserServe")]
+    [InlineData(@"\.DropStagedAsync\b", "MoveRoutes ReferenceErase ReferenceServe StoreApiMover")]
     public void Only_those_who_bring_proof_ask_for_a_deletion(string pattern, string owners) =>
         Assert.Equal(owners, FilesWith(Repository.Sources("src"), pattern));
 

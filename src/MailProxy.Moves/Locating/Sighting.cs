@@ -62,12 +62,9 @@ internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreM
 
         // A store that remembers the move has not gone back behind it.
         var remembersMove = old.MergedInto is null && next.Arrival is not null && next.Arrival == old.Departure;
-        var live = FolderOf(inbox) with { Skipped = remembersMove ? null : next.Skipped };
-        return !new CopyComparison([FolderOf(expected)], new(next.Store, [live], []), isWhole: false).IsParted;
+        var live = inbox.ToFolder() with { Skipped = remembersMove ? null : next.Skipped };
+        return !new CopyComparison([expected.ToFolder()], new(next.Store, [live], []), isWhole: false).IsParted;
     }
-
-    private static LiveFolder FolderOf(InboxCounters inbox) =>
-        new(MailboxName.Inbox, inbox.UidValidity, inbox.UidNext, new Dictionary<uint, UInt128>());
 
     // A store that has its indexes on another disk keeps its counters when it loses the mail.
     private static bool HasLostAll(StoreMail live, StoreMail old) => live.Folders is not null && old is { Folders: not null, MergedInto: null }
