@@ -26,9 +26,10 @@ public sealed class SetAsideFolder(string folder, long floor, TimeProvider time)
         var path = Path.Combine(Folder, name);
         var file = At(path, new(user, store, now, Ends: null) { Cause = cause });
         MakeFolder(Folder);
+        var draft = NewDraftPath(user, chance);
         try
         {
-            await using (var output = Create(path + Draft))
+            await using (var output = Create(draft))
             {
                 await MailTar.WriteAsync(items.Select(item => Count(item, file)), output, new(), stop);
                 output.Flush(flushToDisk: true);
@@ -40,13 +41,13 @@ public sealed class SetAsideFolder(string folder, long floor, TimeProvider time)
             }
 
             Describe(file);
-            File.Move(path + Draft, path);
+            File.Move(draft, path);
             FolderSync.Flush(Folder);
             return file;
         }
         finally
         {
-            File.Delete(path + Draft);
+            File.Delete(draft);
         }
     }
 
@@ -167,6 +168,18 @@ public sealed class SetAsideFolder(string folder, long floor, TimeProvider time)
         }
 
         FolderSync.Flush(parent);
+    }
+
+    // Removes what a killed command has left of this user. If that command only stalls, it then fails before it deletes mail.
+    private string NewDraftPath(string user, string chance)
+    {
+        var start = $"{Plain(user)}_{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(user)), 0, 8)}-";
+        foreach (var left in Directory.GetFiles(Folder, $"{start}*{Draft}"))
+        {
+            File.Delete(left);
+        }
+
+        return Path.Combine(Folder, $"{start}{chance}{Draft}");
     }
 
     private IReadOnlyList<SetAsideFile> List(string pattern)

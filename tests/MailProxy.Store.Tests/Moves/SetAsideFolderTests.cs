@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using System.Text;
+using System.Threading.Channels;
 using MailProxy.MoveApi;
 using MailProxy.Store.Tests.Repair;
 using MailProxy.Testing;
@@ -37,6 +38,27 @@ public sealed class SetAsideFolderTests : IDisposable
         _floor = long.MaxValue;
         await Assert.ThrowsAsync<IOException>(() => WriteAsync());
         Assert.Empty(Directory.GetFiles(Aside.Folder));
+    }
+
+    [Theory]
+    [InlineData("ä@example.org", true)]
+    [InlineData("ö@example.org", false)]
+    public async Task An_unfinished_file_is_removed_by_the_next_one_of_the_same_user_and_its_writer_fails(string next, bool isRemoved)
+    {
+        var items = Channel.CreateUnbounded<MailItem>();
+        var stalled = Aside.WriteAsync("ä@example.org", "old", SetAsideCauses.Unverified, items.Reader.ReadAllAsync(Stop), Stop);
+        var draft = Assert.Single(Directory.GetFiles(Aside.Folder));
+
+        var written = await WriteAsync(next);
+
+        Assert.Equal(!isRemoved, File.Exists(draft));
+        using var content = new MemoryStream(Encoding.ASCII.GetBytes(Faults.Mail("b")));
+        await items.Writer.WriteAsync(new MailboxItem("ä@example.org", "INBOX", SpecialUse.None, 7, 2), Stop);
+        await items.Writer.WriteAsync(new MessageItem(1, MessageFlags.Seen, [], _time.GetUtcNow()) { Content = content }, Stop);
+        items.Writer.Complete();
+        Assert.Equal(isRemoved, await Record.ExceptionAsync(() => stalled) is IOException);
+        Assert.Equal(isRemoved ? 1 : 2, Aside.List().Count);
+        Assert.Contains(written, Aside.List());
     }
 
     [Fact]
