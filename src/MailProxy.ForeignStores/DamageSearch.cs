@@ -98,9 +98,18 @@ internal sealed class DamageSearch(Account account, bool readsToEnd)
     {
         // Some servers hand out nothing for a message whose file is gone.
         var awaited = new HashSet<uint>();
-        var length = 0;
+        var fileSizes = new Dictionary<uint, uint>();
+        var isCutOff = false;
+        using var digest = new MailDigest();
+        await using var content = new DigestStream(digest, Stream.Null);
         var set = string.Join(',', uids);
-        var answer = await session.Imap.RunAsync($"UID FETCH {set} (UID RFC822.SIZE)", "FETCH", TakeSize, stop);
+        var wanted = account.Kind == StoreKind.Dovecot ? "UID RFC822.SIZE X-GUID" : "UID RFC822.SIZE";
+        var answer = await session.Imap.RunAsync($"UID FETCH {set} ({wanted})", "FETCH", TakeSize, stop);
+        if (answer.Status == "BAD")
+        {
+            answer = await session.Imap.RunAsync($"UID FETCH {set} (UID RFC822.SIZE)", "FETCH", TakeSize, stop);
+        }
+
         if (answer.Status == "OK")
         {
             answer = await session.Imap.FetchAsync(set, Open, TakeContent, stop);
@@ -121,25 +130,28 @@ internal sealed class DamageSearch(Account account, bool readsToEnd)
             throw new MoveException(PrintableText.Of($"the store puts the reading off: {answer.Text}")) { Cause = MoveCauses.Other };
         }
 
-        return answer.Status != "OK" ? PrintableText.Of($"{answer.Status} {answer.Text}") : awaited.Count > 0 ? "the store sends no content" : null;
+        if (answer.Status != "OK")
+        {
+            return PrintableText.Of($"{answer.Status} {answer.Text}");
+        }
+
+        return isCutOff ? MaildirSizes.CutOff : awaited.Count > 0 ? "the store sends no content" : null;
 
         void TakeSize(ImapData[] data)
         {
             if (data is [var items] && items.ItemOf("RFC822.SIZE") is not null && items.NumberOf("RFC822.SIZE") > 0)
             {
                 awaited.Add(items.NumberOf("UID"));
+                fileSizes[items.NumberOf("UID")] = MaildirSizes.FileSizeOf(items.ValueOf("X-GUID"), items.NumberOf("RFC822.SIZE"));
             }
         }
 
-        Task<Stream> Open(int next)
-        {
-            length = next;
-            return Task.FromResult(Stream.Null);
-        }
+        Task<Stream> Open(int length) => Task.FromResult(content.Begin(Stream.Null));
 
         Task TakeContent(ImapData items)
         {
-            if (length > 0)
+            isCutOff |= MaildirSizes.IsCutOff(fileSizes.GetValueOrDefault(items.NumberOf("UID")), content);
+            if (content.Octets > 0)
             {
                 awaited.Remove(items.NumberOf("UID"));
             }

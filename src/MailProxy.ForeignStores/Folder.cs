@@ -38,6 +38,9 @@ internal readonly record struct Message(uint Uid, string Flags, ulong ModSeq, ui
     /// <summary>A digest of Dovecot's GUID and the size, or 0. A copy by <c>dsync</c> has the same.</summary>
     public UInt128 Guid { get; init; }
 
+    /// <summary>What <see cref="MaildirSizes.FileSizeOf"/> says.</summary>
+    public uint FileSize { get; init; }
+
     /// <summary>A hash code of INTERNALDATE, if there is no GUID.</summary>
     public int Date { get; init; }
 

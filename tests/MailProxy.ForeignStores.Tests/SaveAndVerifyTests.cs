@@ -112,12 +112,14 @@ public sealed class SaveAndVerifyTests
         rig.New.Disk[Alice, "Work"] = rig.New.Disk[Alice, "Work"].Append(message);
         rig.New.Expunge(Alice, 1);
         rig.New.DamagedGuids.Add(message.Guid);
-        var back = Move with { Store = "old", SkipDamaged = true };
+        var back = Move with { Store = "old" };
         Assert.Contains("--from old --all", await rig.FailAsync(back));
 
         await rig.DoAsync(new MergeUserRequest { User = Alice, From = "old", All = true });
-        await rig.DoAsync(back);
 
+        Assert.DoesNotContain("--from old --all", await rig.FailAsync(back));
+        await rig.DoAsync(back with { SkipDamaged = true });
+        Assert.Empty(await FilesAsync(rig));
         Assert.Equal("old", await rig.WhereAsync());
         Assert.Equal("b a", rig.Old.Bodies(Alice));
     }

@@ -190,7 +190,12 @@ internal sealed class ContentReader
         Task Take(ImapData items)
         {
             var sum = digest.End();
-            read[items.NumberOf("UID")] = (sum, length, content, items);
+            var uid = items.NumberOf("UID");
+            if (!MaildirSizes.IsCutOff(batch.Find(mail => mail.Uid == uid)?.Message.FileSize ?? 0, sink))
+            {
+                read[uid] = (sum, length, content, items);
+            }
+
             if (OldCopy.IsRecord(sink.Head))
             {
                 NoteOwn(sum);

@@ -9,6 +9,14 @@ internal sealed class DigestStream(MailDigest digest, Stream next) : Stream
     /// <summary>The first bytes of the present message.</summary>
     public ReadOnlySpan<byte> Head => _head.AsSpan(0, _headLength);
 
+    /// <summary>The length of the present message.</summary>
+    public long Octets { get; private set; }
+
+    /// <summary>The line feeds in the present message.</summary>
+    public long Lines { get; private set; }
+
+    public bool EndsLine { get; private set; }
+
     public override bool CanRead => false;
 
     public override bool CanSeek => false;
@@ -27,6 +35,7 @@ internal sealed class DigestStream(MailDigest digest, Stream next) : Stream
     public Stream Begin(Stream target)
     {
         (next, _headLength) = (target, 0);
+        (Octets, Lines, EndsLine) = (0, 0, false);
         return this;
     }
 
@@ -35,6 +44,9 @@ internal sealed class DigestStream(MailDigest digest, Stream next) : Stream
         var part = buffer.Span[..Math.Min(buffer.Length, _head.Length - _headLength)];
         part.CopyTo(_head.AsSpan(_headLength));
         _headLength += part.Length;
+        Octets += buffer.Length;
+        Lines += buffer.Span.Count((byte)'\n');
+        EndsLine = buffer.IsEmpty ? EndsLine : buffer.Span[^1] == '\n';
         digest.Add(buffer.Span);
         return next.WriteAsync(buffer, cancellationToken);
     }

@@ -245,6 +245,12 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
             };
         }
 
+        if (answer.Status == "NO" && hasGuids && answer.Code is ("" or "NONEXISTENT"))
+        {
+            var advice = "Repair it there. On the disk, its name may be one that Dovecot would not write";
+            throw new MoveException(PrintableText.Of($"Dovecot lists '{Folder.Decode(name)}', and does not open it: {answer.Text}. {advice}"));
+        }
+
         Require(answer, name);
         return status ?? throw new MoveException(PrintableText.Of($"{name}: the store sent no STATUS"));
     }
@@ -323,7 +329,8 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
         }
         catch (MoveException exception)
         {
-            throw new MoveException($"{PrintableText.Of(folder.Path)}: {exception.Message}", exception) { Cause = MoveCauses.Copy };
+            var text = $"{PrintableText.Of(folder.Path)}: {exception.Message.TrimEnd('.')}. The store's log may name a damaged message";
+            throw new MoveException(text, exception) { Cause = MoveCauses.Copy };
         }
 
         messages.Sort((left, right) => left.Uid.CompareTo(right.Uid));
@@ -340,6 +347,7 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
                 messages.Add(new(uid, SharedTextOf(items.ItemOf("FLAGS")?.Items ?? []), modSeq, size)
                 {
                     Guid = guid is null or "" or "NIL" ? 0 : DigestOf(guid, size, sha256),
+                    FileSize = MaildirSizes.FileSizeOf(guid, size),
                     Date = items.ValueOf("INTERNALDATE")?.GetHashCode(StringComparison.Ordinal) ?? 0,
                     HasOddDate = IsOdd(items.ValueOf("INTERNALDATE")),
                 });

@@ -20,6 +20,11 @@ internal static class Objections
             };
         }
 
+        if (FindCutOff(review, [.. refused[MoveCauses.NotCopied]]) is { } cut)
+        {
+            return new($"{live}: UID {cut.Uid} of {PrintableText.Of(cut.Folder.Path)}: {MaildirSizes.CutOff}") { Cause = MoveCauses.Copy };
+        }
+
         if (refused[MoveCauses.NotCopied].Any())
         {
             var counts = refused[MoveCauses.NotCopied].CountBy(mail => mail.Folder.Path).Select(folder => (folder.Key, folder.Value));
@@ -39,7 +44,8 @@ internal static class Objections
         var more = mail.Count > 1 ? $" and {mail.Count - 1} more" : "";
         return new(
             $"{store} cannot read UID {mail[0].Uid} of {PrintableText.Of(mail[0].Folder.Path)}{more}, so that can be neither "
-            + "compared nor set aside. Look for a missing key or plugin there. Otherwise repair or expunge it there")
+            + "compared nor set aside. Look for a missing key or plugin there, or a wrong size in its file's name. "
+            + "Otherwise repair or expunge it there")
         {
             Cause = MoveCauses.Damaged,
         };
@@ -51,4 +57,11 @@ internal static class Objections
     {
         Cause = MoveCauses.MailAtTarget,
     };
+
+    // dsync copies the whole file of a message that IMAP cuts off, so the copy does not look like its original.
+    private static Mail? FindCutOff(Review review, List<Mail> copies) =>
+        Matching.InPlace(copies, review.LiveMailbox, review.Present)
+            .FirstOrDefault(pair => pair.Other is { IsUnreadable: true, Message.FileSize: > 0 } other
+                && other.Message.Size < pair.Mail.Message.Size)
+            .Other;
 }

@@ -298,13 +298,18 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
             {
                 _copied = new(_copied.Messages + 1, _copied.Octets + length);
                 await WriteLengthAsync(body, length, stop);
-                return content;
+                return content.Begin(body);
             },
             items =>
             {
                 if (!wanted.Remove(items.NumberOf("UID"), out var message))
                 {
                     throw new MoveException("the store sent a message that was not asked for");
+                }
+
+                if (MaildirSizes.IsCutOff(message.FileSize, content))
+                {
+                    throw new MoveException($"UID {message.Uid}: {MaildirSizes.CutOff}");
                 }
 
                 pushed[message.Uid] = digest.End();

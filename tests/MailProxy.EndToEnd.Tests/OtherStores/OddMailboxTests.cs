@@ -72,6 +72,38 @@ public sealed class OddMailboxTests(MixedCluster stores) : IClassFixture<MixedCl
         Assert.Contains("maildir_stat_dirs = yes", await stores.RunAsync(1, "user", "move", user, to), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_message_that_imap_cuts_off_is_neither_moved_in_part_nor_purged(bool toDovecot)
+    {
+        var from = await stores.DovecotAsync("maildir");
+        var to = toDovecot ? await stores.DovecotAsync("mdbox", Mdbox) : "store-1";
+        var user = await stores.TakeUserAsync(from);
+        await stores.SaveAsync(from, user, "one");
+        const string Text = "Subject: cut\n\nThe first line.\nThe last line, of which IMAP hands out only a part.\n";
+        var file = Path.Combine(await PathAsync(from, user, "INBOX"), "cur", $"1600000001.M1P1.host,S={Text.Length},W={Text.Length + 1}:2,S");
+        await File.WriteAllTextAsync(file, Text, TestContext.Current.CancellationToken);
+
+        var refusal = await stores.RunAsync(1, "user", "move", user, to, "--accept-new-uidls");
+        await stores.MoveAsync(user, await stores.DovecotAsync("other-maildir"), "--skip-damaged", "--accept-new-uidls");
+
+        Assert.Contains("UID 2 of INBOX (the W= in its file's name is too small", refusal, StringComparison.Ordinal);
+        Assert.Contains("cannot read UID 2", await stores.RunAsync(1, "user", "purge", user, "--from", from), StringComparison.Ordinal);
+        Assert.Single(System.IO.Directory.GetFiles(Path.GetDirectoryName(file)!, "1600000001.*"));
+    }
+
+    [Fact]
+    public async Task A_folder_that_dovecot_lists_and_does_not_open_is_refused_with_advice()
+    {
+        var (from, to) = (await stores.DovecotAsync("maildir"), await stores.DovecotAsync("mdbox", Mdbox));
+        var user = await stores.TakeUserAsync(from);
+        await stores.SaveAsync(from, user, "one");
+        System.IO.Directory.CreateDirectory(Path.Combine(await PathAsync(from, user, "INBOX"), ".R&D", "cur"));
+
+        Assert.Contains("lists 'R&D', and does not open it", await stores.RunAsync(1, "user", "move", user, to), StringComparison.Ordinal);
+    }
+
     private async Task<string> PathAsync(string store, string user, string folder) =>
         (await stores.DoveadmAsync(store, "mailbox", "path", "-u", user, folder)).Trim();
 }

@@ -1,0 +1,55 @@
+using System.Text;
+using MailProxy.ForeignStores.Clients;
+using MailProxy.MoveApi;
+using Xunit;
+
+namespace MailProxy.EndToEnd.Tests.OtherStores;
+
+public sealed class MaildirSizesTests
+{
+    [Theory]
+    [InlineData("1.M1P1.host,S=90,W=100", 90)]
+    [InlineData("1.M1P1.host,W=100,S=90", 90)]
+    [InlineData("1.M1P1.host,S=90,W=99", 0)]
+    [InlineData("1.M1P1.host,S=90", 0)]
+    [InlineData("1.M1P1.host,W=100", 0)]
+    [InlineData("1.M1P1.host,S=99999999999,W=100", 0)]
+    [InlineData(null, 0)]
+    public void The_size_of_the_file_counts_only_if_the_store_has_believed_the_name(string? name, uint expected) =>
+        Assert.Equal(expected, MaildirSizes.FileSizeOf(name, size: 100));
+
+    [Fact]
+    public async Task No_whole_message_counts_as_cut_off_and_each_cut_within_a_line_does()
+    {
+        var random = new Random(1);
+        for (var round = 0; round < 500; round++)
+        {
+            var lines = Enumerable.Range(0, random.Next(1, 9)).Select(_ => new string('x', random.Next(2, 30))).ToList();
+            var file = string.Join('\n', lines) + (random.Next(2) == 0 ? "\n" : "");
+            var sent = file.Replace("\n", "\r\n", StringComparison.Ordinal);
+            var part = sent[..random.Next(1, sent.TrimEnd().Length)];
+
+            Assert.False(await IsCutOffAsync(file.Length, sent));
+            Assert.False(await IsCutOffAsync(sent.Length, sent));
+            Assert.False(await IsCutOffAsync(0, part));
+
+            // If W= equals S=, Dovecot hands out the file as it is.
+            if (part.Length != file.Length && part[^1] == 'x')
+            {
+                Assert.True(await IsCutOffAsync(file.Length, part), $"round {round}");
+            }
+        }
+    }
+
+    private static async Task<bool> IsCutOffAsync(int fileSize, string sent)
+    {
+        using var digest = new MailDigest();
+        await using var read = new DigestStream(digest, Stream.Null);
+        foreach (var piece in Encoding.ASCII.GetBytes(sent).Chunk(7))
+        {
+            await read.WriteAsync(piece, TestContext.Current.CancellationToken);
+        }
+
+        return MaildirSizes.IsCutOff((uint)fileSize, read);
+    }
+}
