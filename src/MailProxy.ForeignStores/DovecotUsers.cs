@@ -42,11 +42,10 @@ internal static class DovecotUsers
     /// <summary>Counts the messages of each folder that is on the disk. Unlike IMAP, this creates no INBOX. Returns null if it fails.</summary>
     public static async Task<Dictionary<string, long>?> CountAsync(Account account, CancellationToken stop)
     {
-        // Who deletes next must know the ALT storage and where the folders lie, and each request costs Dovecot a process.
+        // Who deletes next must know the ALT storage, and each request costs Dovecot a process.
         JsonObject question = new() { ["user"] = account.Name, ["field"] = new JsonArray("messages"), ["mailboxMask"] = AllFolders() };
-        var answers = await account.Doveadm!.RunAsync(
-            [("mailboxStatus", question), DovecotFiles.PathQuestion(account.Name, "alt-dir", "INBOX"), account.Hidden!.RootQuestion()], stop);
-        account.Hidden.NoteRoot(answers[2]);
+        var answers = await account.Hidden!.RunWithRootAsync(
+            [("mailboxStatus", question), DovecotFiles.PathQuestion(account.Name, "alt-dir", "INBOX")], prefix: "", stop);
         account.Files!.AltAnswer = answers[1].Exit == 0 ? answers[1] : null;
         if (answers[0].Rows is not JsonArray rows)
         {

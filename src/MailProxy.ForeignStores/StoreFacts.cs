@@ -8,6 +8,9 @@ internal sealed class StoreFacts
     /// <summary>By the address of doveadm.</summary>
     public ConcurrentDictionary<Uri, DovecotVersion> Versions { get; } = [];
 
+    /// <summary>The last one whose directories were listed, by the address of doveadm.</summary>
+    public ConcurrentDictionary<Uri, MailRoot> Roots { get; } = [];
+
     /// <summary>The stores that are known to open the mailbox of the user whom the proxies' account names.</summary>
     public ConcurrentDictionary<string, bool> OpensUsersMailbox { get; } = [];
 

@@ -1,5 +1,6 @@
 using MailProxy.ForeignStores.Tests.Commands;
 using MailProxy.Operations.Locating;
+using MailProxy.Operations.Moving;
 using MailProxy.Operations.OldCopies;
 using static MailProxy.ForeignStores.Tests.MoveRig;
 
@@ -248,6 +249,22 @@ public sealed class SaveAndVerifyTests
         await rig.DoAsync(Move with { Store = "old" });
 
         Assert.Equal(("w", "w"), (rig.New.Bodies(Alice, "Work"), rig.Old.Bodies(Alice, "Work")));
+    }
+
+    [Theory]
+    [InlineData(Kind.Mdbox)]
+    [InlineData(Kind.Maildir)]
+    public async Task Each_user_of_a_bulk_move_has_the_own_unlisted_folders_copied(Kind from)
+    {
+        const string Bob = "bob@example.org";
+        await using var rig = await StartAsync(from, Kind.Reference);
+        rig.Users.Known = [Alice, Bob];
+        rig.Old.Deliver(Bob, "h", "Hold");
+        rig.Old.Unlisted.UnionWith(["Work", "Hold"]);
+
+        await rig.DoAsync(new DrainStoreRequest { Store = "old", Parallel = 1, AcceptNewUidls = true });
+
+        Assert.Equal(("w", "h"), (rig.New.Bodies(Alice, "Work"), rig.New.Bodies(Bob, "Hold")));
     }
 
     [Theory]

@@ -26,6 +26,11 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
+    /// <inheritdoc cref="StoreFacts.Roots"/>
+    public MailRoot? LastRoot => facts.Roots.GetValueOrDefault(http.BaseAddress!);
+
+    public void NoteRoot(MailRoot root) => facts.Roots[http.BaseAddress!] = root;
+
     /// <summary>No command tells the version. But only 2.3 takes a driver for <c>doveadm fs</c>.</summary>
     public async Task<DovecotVersion> VersionAsync(CancellationToken stop)
     {

@@ -23,6 +23,9 @@ internal sealed class HiddenNamespaces(Doveadm doveadm, DovecotFiles files, stri
     private bool _isMbox;
     private List<string[]>? _unlisted;
 
+    // The directories at the top, if they came with the last answer about the root.
+    private DoveadmAnswer? _topListing;
+
     /// <summary>True for a folder that <see cref="FindAsync"/> has found to be public.</summary>
     public bool IsPublic(string name) => _public.Contains(name);
 
@@ -63,22 +66,35 @@ internal sealed class HiddenNamespaces(Doveadm doveadm, DovecotFiles files, stri
     /// <summary>Returns the user's folders that are on the disk, and that <see cref="FindAsync"/> had not got by then.</summary>
     public async Task<List<string>> FindUnlistedAsync(string prefix, char separator, CancellationToken stop)
     {
-        _unlisted ??= await FindOnDiskAsync(prefix, withInbox: true, stop);
+        _unlisted ??= await FindOnDiskAsync(prefix, stop);
         return _unlisted.ConvertAll(levels => prefix + string.Join(separator, levels));
     }
 
     /// <summary>True if the disk has no more folders than doveadm lists. Needs no login, which would create an INBOX.</summary>
+    /// <param name="listed">From a request by <see cref="RunWithRootAsync"/> just now.</param>
     public async Task<bool> HasOnlyAsync(int listed, CancellationToken stop)
     {
-        var hasOnlyListed = (await FindOnDiskAsync("", withInbox: false, stop)).Count <= listed;
+        var hasOnlyListed = (await ListDiskAsync([], _topListing, stop)).Count <= listed;
         _unlisted = hasOnlyListed ? [] : null;
         return hasOnlyListed;
     }
 
-    /// <summary>The question whose answer <see cref="NoteRoot"/> takes. It can go with another request.</summary>
-    public (string, JsonObject) RootQuestion() => Question(Unused);
+    /// <summary>Runs commands for the user, and asks in the same request where the folders lie. Each request costs Dovecot a process.</summary>
+    public async Task<IReadOnlyList<DoveadmAnswer>> RunWithRootAsync(
+        IReadOnlyList<(string, JsonObject)> commands, string prefix, CancellationToken stop)
+    {
+        List<(string, JsonObject)> all = [.. commands, Question(prefix + Unused)];
+        var guess = doveadm.LastRoot?.GuessFor(user);
+        if (guess is not null)
+        {
+            all.Add((UnlistedFolders.Command, DovecotFiles.InFileSystem(UnlistedFolders.TopQuestion(guess), await doveadm.VersionAsync(stop))));
+        }
 
-    public void NoteRoot(DoveadmAnswer answer) => RootOf(answer);
+        var answers = await doveadm.RunAsync(all, stop);
+        var root = RootOf(answers[commands.Count]);
+        _topListing = guess is not null && root == guess ? answers[^1] : null;
+        return answers;
+    }
 
     /// <summary>Makes the next listing look at the disk again.</summary>
     public void ForgetUnlisted() => _unlisted = null;
@@ -94,17 +110,28 @@ internal sealed class HiddenNamespaces(Doveadm doveadm, DovecotFiles files, stri
         return _root;
     }
 
-    private async Task<List<string[]>> FindOnDiskAsync(string prefix, bool withInbox, CancellationToken stop)
+    private async Task<List<string[]>> FindOnDiskAsync(string prefix, CancellationToken stop)
     {
-        var root = _root ?? RootOf((await doveadm.RunAsync([Question(prefix + Unused)], stop))[0]);
-        if (root is null || _isMbox)
+        _topListing = null;
+        if (_root is null)
+        {
+            await RunWithRootAsync([], prefix, stop);
+        }
+
+        // Nobody has asked for the path of the INBOX, which IMAP always lists.
+        return await ListDiskAsync([.. _paths, $"{_root}INBOX"], _topListing, stop);
+    }
+
+    private async Task<List<string[]>> ListDiskAsync(IEnumerable<string> listed, DoveadmAnswer? topListing, CancellationToken stop)
+    {
+        if (_root is not { } root || _isMbox)
         {
             return [];
         }
 
-        // Nobody has asked for the path of the INBOX, which IMAP always lists.
-        IEnumerable<string> listed = withInbox ? [.. _paths, $"{root}INBOX"] : [];
-        return await new UnlistedFolders(files, root, listed).FindAsync(stop);
+        var found = await new UnlistedFolders(files, root, listed) { TopListing = topListing }.FindAsync(stop);
+        doveadm.NoteRoot(new(user, root));
+        return found;
     }
 
     private (string, JsonObject) Question(string name) =>

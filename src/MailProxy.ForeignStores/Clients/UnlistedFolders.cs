@@ -11,6 +11,8 @@ namespace MailProxy.ForeignStores.Clients;
 /// <param name="listed">The paths of the folders that LIST shows.</param>
 internal sealed partial class UnlistedFolders(DovecotFiles files, string root, IEnumerable<string> listed)
 {
+    public const string Command = "fsIterDirs";
+
     private const string DboxMails = "dbox-Mails";
     private const int PathsAtOnce = 200;
 
@@ -20,10 +22,15 @@ internal sealed partial class UnlistedFolders(DovecotFiles files, string root, I
 
     private static readonly string[] MailDirectories = ["cur", "new", "tmp", DboxMails];
 
-    private readonly string _top = root[..root.LastIndexOf('/')];
+    private readonly string _top = TopOf(root);
     private readonly bool _isFlat = !root.EndsWith('/');
     private readonly HashSet<string> _known =
         [.. listed.Select(path => path.EndsWith($"/{DboxMails}", StringComparison.Ordinal) ? path[..path.LastIndexOf('/')] : path)];
+
+    /// <summary>The answer to <see cref="TopQuestion"/>, if it has just come with another request.</summary>
+    public DoveadmAnswer? TopListing { get; init; }
+
+    public static JsonObject TopQuestion(string root) => Question(TopOf(root));
 
     /// <summary>Returns the levels of each folder's name, as IMAP would send them.</summary>
     public async Task<List<string[]>> FindAsync(CancellationToken stop)
@@ -46,6 +53,10 @@ internal sealed partial class UnlistedFolders(DovecotFiles files, string root, I
     // Dovecot's listescape writes a character as a backslash and two hex digits.
     [GeneratedRegex(@"\\([0-9a-f]{2})")]
     private static partial Regex Escape();
+
+    private static string TopOf(string root) => root[..root.LastIndexOf('/')];
+
+    private static JsonObject Question(string directory) => new() { ["path"] = $"{directory}/" };
 
     private static string NameOf(string level)
     {
@@ -75,7 +86,9 @@ internal sealed partial class UnlistedFolders(DovecotFiles files, string root, I
         List<(string, List<string>)> listings = [];
         foreach (var some in paths.Chunk(PathsAtOnce))
         {
-            var answers = await files.RunEachAsync("fsIterDirs", [.. some.Select(path => new JsonObject { ["path"] = $"{path}/" })], stop);
+            var answers = TopListing is not null && some.SequenceEqual([_top])
+                ? [TopListing]
+                : await files.RunEachAsync(Command, [.. some.Select(Question)], stop);
 
             // A directory that the user may not list has nothing that a backup could delete.
             var names = answers.Select(answer => (answer.Rows as JsonArray ?? []).Select(row => $"{row?["path"]}").ToList());
