@@ -75,9 +75,8 @@ internal sealed class Review
         await CompareAsync(compare);
         if (Missing.Count > 0)
         {
-            // The user may have moved a message into a folder that had been read already. And a session that is older than
-            // a folder which lazy_expunge has made may go on showing it empty.
-            await Live.EndSessionsAsync();
+            // The user may have moved a message into a folder that had been read already.
+            await Live.RefreshEmptyFoldersAsync(LiveMailbox, stop);
             LiveMailbox = await Live.ReadAsync(stop);
             await CompareAsync(compare);
         }
