@@ -25,7 +25,13 @@ public sealed partial record PageBlock(string Language, string? File, string Tex
         }
 
         var end = text.IndexOf("\n## ", start + 1, StringComparison.Ordinal);
-        return Parse(text[start..(end < 0 ? text.Length : end)]);
+        var blocks = Parse(text[start..(end < 0 ? text.Length : end)]);
+        if (blocks.Count == 0)
+        {
+            throw new InvalidOperationException($"The section '{heading}' of docs/{page} has no code block.");
+        }
+
+        return blocks;
     }
 
     /// <summary>Returns the only block of a page that contains this text.</summary>

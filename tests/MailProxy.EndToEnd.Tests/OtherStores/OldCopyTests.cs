@@ -6,7 +6,7 @@ using static MailProxy.EndToEnd.Tests.OtherStores.MixedCluster;
 
 namespace MailProxy.EndToEnd.Tests.OtherStores;
 
-/// <summary>docs/old-copies.md at real Dovecots.</summary>
+/// <summary>docs/old-copies.md and docs/set-aside.md at real Dovecots.</summary>
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class OldCopyTests(MixedCluster stores) : IClassFixture<MixedCluster>
 {
@@ -22,11 +22,11 @@ public sealed class OldCopyTests(MixedCluster stores) : IClassFixture<MixedClust
         await stores.DoveadmAsync("new", "expunge", "-u", user, "mailbox", "INBOX", "all");
         await stores.SaveAsync("old", user, "late");
 
-        await FollowAsync("Purge", user);
+        await FollowAsync(PageBlock.Read("old-copies.md", "Purge").Single(), user);
         Assert.Empty(await stores.DoveadmAsync("old", "search", "-u", user, "all"));
         Assert.Equal(["late"], await stores.Cluster.IdsAsync(user));
 
-        await FollowAsync("Set-aside mail", user);
+        await FollowAsync(PageBlock.Containing("set-aside.md", "set-aside restore"), user);
         Assert.Equal(["deleted", "late"], await stores.Cluster.IdsAsync(user));
     }
 
@@ -102,10 +102,9 @@ public sealed class OldCopyTests(MixedCluster stores) : IClassFixture<MixedClust
         return folder;
     }
 
-    private async Task FollowAsync(string heading, string user)
+    private async Task FollowAsync(PageBlock commands, string user)
     {
-        var lines = PageBlock.Read("old-copies.md", heading).SelectMany(block => block.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        foreach (var line in lines)
+        foreach (var line in commands.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             await stores.RunAsync(0, line.Replace("alice@example.org", user).Split(' ')[1..]);
         }

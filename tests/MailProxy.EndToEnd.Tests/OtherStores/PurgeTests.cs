@@ -83,7 +83,9 @@ public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster
         await stores.MoveAsync(user, away, "--purge");
 
         Assert.Equal("", (await stores.DoveadmAsync(lazy, "search", "-u", user, "all")).Trim());
-        await stores.RunAsync(0, "locate", user);
+
+        // Other tests of this class may have added a store without doveadm, which only a login can ask.
+        await stores.RunAsync(0, "locate", user, "--log-in");
         Assert.Equal(["one"], await stores.Cluster.IdsAsync(user));
     }
 
