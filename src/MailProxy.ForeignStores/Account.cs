@@ -60,30 +60,6 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
         await (_sieve?.EndAsync() ?? ValueTask.CompletedTask);
     }
 
-    /// <summary>STATUS of Dovecot 2.3 may call a folder that lazy_expunge has made empty, until somebody opens it.</summary>
-    public async Task RefreshEmptyFoldersAsync(Mailbox mailbox, CancellationToken stop)
-    {
-        await EndSessionsAsync();
-        var empty = mailbox.Folders.Where(folder => folder.Messages.Count == 0).ToList();
-        if (Kind != StoreKind.Dovecot || empty.Count == 0)
-        {
-            return;
-        }
-
-        await ByImapAsync(
-            async session =>
-            {
-                foreach (var folder in empty)
-                {
-                    if ((await session.Imap.RunAsync($"EXAMINE {ImapClient.Quote(folder.Name)}", stop)).Status == "OK")
-                    {
-                        await session.LeaveAsync(folder, stop);
-                    }
-                }
-            },
-            stop);
-    }
-
     /// <summary>Ends all sessions of the user, if the store has doveadm. Dovecot calls it an error if there are none.</summary>
     public async Task KickAsync(CancellationToken stop)
     {
@@ -118,6 +94,19 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
         NameErrorsAsync("ManageSieve", () => UseAsync(MailProtocol.Sieve, _sieve, wire => new SieveClient(wire), work, stop));
 
     public Task<Mailbox> ReadAsync(CancellationToken stop, bool withMessages = true) => ByImapAsync(session => session.ReadAsync(withMessages, stop), stop);
+
+    /// <summary>Lists all mail in a new session, with <see cref="ImapSession.SyncsFolders"/>.</summary>
+    public async Task<Mailbox> ReadSyncedAsync(CancellationToken stop)
+    {
+        await EndSessionsAsync();
+        return await ByImapAsync(
+            session =>
+            {
+                session.SyncsFolders = true;
+                return session.ReadAsync(withMessages: true, stop);
+            },
+            stop);
+    }
 
     /// <summary>Returns null if the store offers no ManageSieve.</summary>
     public async Task<Scripts?> ReadScriptsAsync(CancellationToken stop) => HasSieve ? await BySieveAsync(sieve => sieve.ReadAsync(stop), stop) : null;

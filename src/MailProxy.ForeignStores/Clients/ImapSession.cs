@@ -25,6 +25,12 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
     /// <summary>True to list each message's mod-sequence, which only a pushed copy needs.</summary>
     public bool ListsModSeqs { get; set; }
 
+    /// <summary>
+    /// True to open each folder of a Dovecot before its counters are read. STATUS answers from the index of folders, which
+    /// may lack mail until then: in a folder that lazy_expunge has made, or with mailbox_list_index_very_dirty_syncs.
+    /// </summary>
+    public bool SyncsFolders { get; set; }
+
     /// <summary>An earlier listing, from which the folders are taken whose counters show no change. Never for a deletion.</summary>
     public Mailbox? Earlier { get; set; }
 
@@ -258,6 +264,12 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
     // UIDNEXT is read before the messages. So a UID below it that the list lacks was expunged, and is not just too new.
     private async Task<Folder?> ReadAsync(string name, string path, bool hasModSeqs, bool withMessages, CancellationToken stop)
     {
+        // If the folder does not open, STATUS tells why.
+        if (SyncsFolders && hasGuids && (await imap.RunAsync($"EXAMINE {Quote(name)}", stop)).Status == "OK")
+        {
+            Require(await CloseAsync(stop), path);
+        }
+
         if (await StatusAsync(name, $"MESSAGES UIDVALIDITY UIDNEXT{(hasModSeqs ? " HIGHESTMODSEQ" : "")}", stop) is not { } status)
         {
             return null;

@@ -41,9 +41,11 @@ internal sealed class OldCopy
     /// <summary>Stands for a store that has no mail of the user.</summary>
     public static OldCopy Empty(Account account) => new(account, new("", '/', [], [], []));
 
-    public static Task<OldCopy> ReadAsync(Account account, CancellationToken stop) => account.ByImapAsync(
+    /// <param name="isSynced">True if this command has opened each folder before, which saves two requests for each.</param>
+    public static Task<OldCopy> ReadAsync(Account account, CancellationToken stop, bool isSynced = false) => account.ByImapAsync(
         async session =>
         {
+            session.SyncsFolders = !isSynced;
             var copy = new OldCopy(account, await session.ReadAsync(withMessages: true, stop));
             if (copy.Mailbox.Mark is { } mark)
             {

@@ -76,8 +76,7 @@ internal sealed class Review
         if (Missing.Count > 0)
         {
             // The user may have moved a message into a folder that had been read already.
-            await Live.RefreshEmptyFoldersAsync(LiveMailbox, stop);
-            LiveMailbox = await Live.ReadAsync(stop);
+            LiveMailbox = await Live.ReadSyncedAsync(stop);
             await CompareAsync(compare);
         }
 

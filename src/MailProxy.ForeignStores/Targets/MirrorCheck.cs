@@ -199,7 +199,7 @@ internal sealed class MirrorCheck
 
     private async Task<Review> ReviewAsync(CancellationToken stop)
     {
-        var copy = OldCopy.ReadAsync(_target, stop);
+        var copy = OldCopy.ReadAsync(_target, stop, isSynced: _record is not null);
         var live = _source.ReadAsync(stop);
         await Task.WhenAll(copy, live);
         return await Review.ForMirrorAsync(await copy, _source, await live, readsCommon: false, stop);

@@ -45,6 +45,36 @@ public sealed class OddMailboxTests(MixedCluster stores) : IClassFixture<MixedCl
         Assert.Contains("1 messages and 0 scripts", await stores.MoveAsync(user, home), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("move")]
+    [InlineData("purge")]
+    public async Task Late_mail_in_a_folder_that_the_index_calls_empty_is_found(string command)
+    {
+        var home = await stores.DovecotAsync("dirty-index", more: "mailbox_list_index_very_dirty_syncs = yes\n");
+        var user = await stores.TakeUserAsync(home);
+        await stores.DoveadmAsync(home, "mailbox", "create", "-u", user, "Quiet");
+        await stores.SaveAsync(home, user, "one");
+        var folder = await PathAsync(home, user, "Quiet");
+        var away = await stores.DovecotAsync("mdbox", Mdbox);
+        await stores.MoveAsync(user, away);
+
+        // As procmail or maildrop delivers.
+        var file = Path.Combine(folder, "new", "1600000001.M1P1.host");
+        await File.WriteAllTextAsync(file, "Message-ID: <late@example.net>\n\nlate\n", TestContext.Current.CancellationToken);
+        Assert.Contains("messages=0", await stores.DoveadmAsync(home, "mailbox", "status", "-u", user, "messages", "Quiet"), StringComparison.Ordinal);
+
+        if (command == "move")
+        {
+            Assert.Contains("user merge", await stores.RunAsync(1, "user", "move", user, home), StringComparison.Ordinal);
+            Assert.Single(System.IO.Directory.GetFiles(folder, "1600000001.*", SearchOption.AllDirectories));
+        }
+        else
+        {
+            await stores.RunAsync(0, "user", "purge", user, "--from", home);
+            Assert.Contains("messages=1", await stores.DoveadmAsync(away, "mailbox", "status", "-u", user, "messages", "Quiet"), StringComparison.Ordinal);
+        }
+    }
+
     [Fact]
     public async Task A_folder_of_mbox_below_plain_directories_moves()
     {
