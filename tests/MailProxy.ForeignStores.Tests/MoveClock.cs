@@ -1,4 +1,5 @@
 using MailProxy.Moves;
+using MailProxy.Moves.Ledger;
 using Microsoft.Extensions.Time.Testing;
 
 namespace MailProxy.ForeignStores.Tests;
@@ -20,6 +21,13 @@ internal sealed class MoveClock : FakeTimeProvider
         if (dueTime == new MoveTimes().FirstLook && state is Task && Confirm is not null)
         {
             _ = Confirm().ContinueWith(_ => callback(state), TaskScheduler.Default);
+            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+        }
+
+        // Whether parallel moves share a read, and pause after it, depends on the threads.
+        if (dueTime == SharedRead<int>.ShortestPause && state is Task)
+        {
+            _ = Task.Run(() => callback(state));
             return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
         }
 
