@@ -239,6 +239,7 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
                     access.Facts.KeepsUidls[(move.From, move.To)] = true;
                 }
 
+                access.Facts.SawOnlyOwnFolders[(move.From, move.User)] = look.Source.Others.Count == 0;
                 await RecordAsync(move, look, target.CopiedScripts, stop);
                 return;
             }

@@ -16,4 +16,7 @@ internal sealed class StoreFacts
 
     /// <summary>The pairs of stores between which the POP3 ids of a user were kept.</summary>
     public ConcurrentDictionary<(string From, string To), bool> KeepsUidls { get; } = [];
+
+    /// <summary>The users who saw only their own folders at a store when they left it.</summary>
+    public ConcurrentDictionary<(string Store, string User), bool> SawOnlyOwnFolders { get; } = [];
 }

@@ -119,6 +119,12 @@ internal sealed class PublicFolders(ForeignStoreAccess access, MoveContext conte
             withHidden = !_domains.Contains(domain);
         }
 
+        // A drain has just listed the folders of most users.
+        if (!withHidden && access.Facts.SawOnlyOwnFolders.GetValueOrDefault((store.Id, user)))
+        {
+            return;
+        }
+
         try
         {
             var account = await AccountAtAsync(store.Id, user, stop);

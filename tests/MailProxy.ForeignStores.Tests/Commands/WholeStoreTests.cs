@@ -36,6 +36,30 @@ public sealed class WholeStoreTests
         Assert.Contains(SwitchOff, await rig.DoAsync(Drain));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_drain_logs_in_again_only_as_users_who_saw_folders_of_others(bool hasPublicFolder)
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        const int Users = 12;
+        for (var number = 1; number < Users; number++)
+        {
+            rig.Old.Deliver($"user{number}@example.org", "b");
+        }
+
+        if (hasPublicFolder)
+        {
+            rig.Old.Deliver(MemoryStore.Public, "one", "Public/News");
+        }
+
+        var output = await rig.DoAsync(Drain);
+
+        var atOld = rig.Network.Requests.FindAll(request => request.StartsWith("old ", StringComparison.Ordinal));
+        var afterLastMark = atOld.Skip(atOld.FindLastIndex(request => request.Contains(" APPEND ", StringComparison.Ordinal)));
+        var logins = afterLastMark.Count(request => request.Contains(" AUTHENTICATE ", StringComparison.Ordinal));
+        Assert.Equal(hasPublicFolder, logins >= Users);
+        Assert.Equal(hasPublicFolder, output.Contains("Only old has this mail in public folders", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_reference_store_is_not_to_be_switched_off_while_it_keeps_doubtful_files()
     {
