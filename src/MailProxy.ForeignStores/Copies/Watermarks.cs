@@ -60,8 +60,13 @@ internal sealed class Watermarks
             return true;
         }
 
-        LiveFolder[] live = inbox is null ? [] : [new InboxCounters(inbox.UidValidity, inbox.UidNext).ToFolder()];
-        return !new CopyComparison([copied.ToFolder()], new("", live, []), isWhole: false).IsParted;
+        if (inbox is null)
+        {
+            return false;
+        }
+
+        var live = new LiveMail("", [new InboxCounters(inbox.UidValidity, inbox.UidNext).ToFolder()], []);
+        return !new CopyComparison([copied.ToFolder()], live, isWhole: false).IsParted;
     }
 
     public override string ToString() =>

@@ -71,7 +71,12 @@ internal sealed class RemainingUses(ClusterView cluster, TextWriter output)
             return null;
         }
 
-        List<string> doubts = store is null ? [] : [.. await StoreRemains.FindAsync(context, store, [], stop)];
+        List<string> doubts = [];
+        if (store is not null)
+        {
+            doubts.AddRange(await StoreRemains.FindAsync(context, store, [], stop));
+        }
+
         if (store is null || StoreKinds.Of(store) == Moves.Stores.StoreKind.Imap)
         {
             doubts.Add(
