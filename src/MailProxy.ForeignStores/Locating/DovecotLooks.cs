@@ -153,6 +153,7 @@ internal sealed class DovecotLooks(Doveadm doveadm, string store)
         {
             Live = marks.Count == 0 ? size : null,
             Old = marks.Count == 0 ? null : size,
+            HasRecord = marks.Exists(row => NumberOf(row, "messages") > 0),
             Inbox = inbox is null ? null : new((uint)NumberOf(inbox, "uidvalidity"), (uint)NumberOf(inbox, "uidnext")),
             Folders = marks.Count == 0 ? [.. folders.Where(row => NumberOf(row, "messages") > 0).Select(FolderOf)] : null,
         };

@@ -69,10 +69,10 @@ internal sealed class ForeignLooks(ForeignStoreAccess access, MoveContext contex
         return CannotAsk($"{store.Id} was not asked, because a login may create a mailbox there. {needs}, or run 'mailproxy locate' with --log-in.");
     }
 
-    // Only IMAP shows which mail of an old copy is late.
+    // Only IMAP shows which mail of an old copy is late, and which a purge has left in a folder that an ACL hides.
     private async Task<StoreMail> RefineAsync(StoreNode server, Look look, StoreMail sums, CancellationToken stop)
     {
-        var isOld = sums.Old is { Messages: > 0 };
+        var isOld = sums.Old is { Messages: > 0 } || sums.HasRecord;
         if (!isOld && (look.IsRough || !sums.HasLiveMail))
         {
             return sums;

@@ -47,6 +47,9 @@ public sealed record StoreMail(string Store)
     /// <inheritdoc cref="Holding.Departure"/>
     internal string? Departure { get; init; }
 
+    /// <summary>True if the mark of an old copy has a record, which a complete purge removes.</summary>
+    internal bool HasRecord { get; init; }
+
     /// <summary>True if no command can ask this store as it is set up. False if it has only failed to answer.</summary>
     internal bool CannotBeAsked { get; init; }
 

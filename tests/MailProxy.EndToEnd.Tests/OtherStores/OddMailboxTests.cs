@@ -45,6 +45,28 @@ public sealed class OddMailboxTests(MixedCluster stores) : IClassFixture<MixedCl
         Assert.Contains("1 messages and 0 scripts", await stores.MoveAsync(user, home), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_global_acl_for_the_owner_shares_nothing_and_locate_counts_a_hidden_folder_that_a_purge_leaves()
+    {
+        using var folder = new TempDirectory();
+        File.SetUnixFileMode(folder.Path, (UnixFileMode)0b111_101_101);
+        await File.WriteAllLinesAsync(
+            folder.File("rights"), ["Own owner lrwstipekxa", "Team owner rwstipekxa", "Team user=colleague lr"], TestContext.Current.CancellationToken);
+        var home = await stores.DovecotAsync(
+            "global-acl", Mdbox, more: $"mail_plugins = acl\nprotocol imap {{\nmail_plugins = acl imap_acl\n}}\nplugin {{\nacl = vfile:{folder.File("rights")}\n}}\n");
+        var user = await stores.TakeUserAsync(home);
+        await stores.DoveadmAsync(home, "mailbox", "create", "-u", user, "Own", "Team");
+        await stores.SaveAsync(home, user, "one");
+        await stores.SaveAsync(home, user, "own", "Own");
+        await stores.SaveAsync(home, user, "team", "Team");
+
+        var output = await stores.MoveAsync(user, "store-1", "--purge", "--accept-new-uidls");
+
+        Assert.Contains("Team stays, because it is shared with colleague.", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("Own stays", output, StringComparison.Ordinal);
+        Assert.Matches($"{home} +old +1 ", await stores.RunAsync(0, "locate", user));
+    }
+
     [Theory]
     [InlineData("move")]
     [InlineData("purge")]
