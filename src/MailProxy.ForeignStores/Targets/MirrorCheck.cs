@@ -39,7 +39,7 @@ internal sealed class MirrorCheck
         }
 
         var review = await ReviewAsync(stop);
-        return (await FindObjectionAsync(review, stop))?.Message;
+        return (await FindObjectionAsync(review, stop))?.Message ?? await StandbyCheck.FindObstacleAsync(review, stop);
     }
 
     /// <summary>Gets what the gate needs for a pass: the proof of two copies, and a file with all that the pass will delete.</summary>

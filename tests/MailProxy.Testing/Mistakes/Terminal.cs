@@ -44,6 +44,8 @@ internal sealed class Terminal(IWorld world, Tally tally)
                 throw new VerdictException(Verdict.Crash, $"'{_lines[command]}' has ended with {exit}.");
             }
 
+            // The remedy is a step on the store's servers, which this operator does not take.
+            MayRefuse |= exit != 0 && output.Contains("standby.md#moving-a-user-back", StringComparison.Ordinal);
             if (exit != 0 && !MayRefuse)
             {
                 throw new VerdictException(Verdict.WrongRefusal, $"There was no fault, but '{_lines[command]}' has failed.");

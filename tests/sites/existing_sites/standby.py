@@ -163,7 +163,8 @@ def steps_of(seed: int) -> list[str]:
     return rolls.sample([*faults, "switch"], 3)
 
 
-def run(site: Cluster, options: argparse.Namespace) -> None:
+def start_pair(site: Cluster, meta: dict[str, str]) -> Pair:
+    """Starts both servers and two proxies. Each user has one message, and the standby has caught up."""
     pair = Pair(site)
     site.write("bin/ssh", SSH.format(folder=site.folder), 0o755)
     site.write("catch-up", blocks("standby.md", "A server that is behind", "sh")[0], 0o755)
@@ -172,7 +173,7 @@ def run(site: Cluster, options: argparse.Namespace) -> None:
     os.environ["PATH"] = f"{site.folder}/bin:{os.environ['PATH']}"
     for name, role in {"mail-1": {}, "mail-2": {"role": "standby"}}.items():
         pair.start(name)
-        site.register_server("mail", name, PORTS | {"spread": "standby"} | role)
+        site.register_server("mail", name, PORTS | meta | {"spread": "standby"} | role)
     consul("kv/mailproxy/domains/example.org", "mail")
     for number in range(2):
         site.start_proxy(number, {
@@ -183,7 +184,11 @@ def run(site: Cluster, options: argparse.Namespace) -> None:
     shell("doveadm sync -A -d -l 30", *site.inside("mail-1"))
     site.must_run("servers", "caught-up", "mail", "mail-2")
     pair.catch_up()
+    return pair
 
+
+def run(site: Cluster, options: argparse.Namespace) -> None:
+    pair = start_pair(site, {})
     orders = {0: ["serving kill switch"]} if options.small else {seed: steps_of(seed) for seed in range(options.seed, options.seed + options.orders)}
     for seed, steps in orders.items():
         print(f"order {seed}: {'; '.join(steps)}", flush=True)

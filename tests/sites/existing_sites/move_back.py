@@ -1,0 +1,63 @@
+"""A user moves back to two Dovecots 2.3 with their replicator, before and after a purge there. No replication deletes that mail."""
+import argparse
+import subprocess
+
+from rigs import dovecot
+from rigs.checks import require
+from rigs.dovecot import DOVEADM_PORTS
+from rigs.manual import blocks
+from rigs.processes import shell
+from rigs.site import PORTS
+
+from .proxies import Cluster
+from .standby import USERS, start_pair
+from .traffic import send
+
+USER = USERS[0]
+
+
+def replicate(site: Cluster) -> None:
+    # The exit code is 2 if the replicator has changed mail meanwhile.
+    shell(f"doveadm sync -u {USER} -d -l 30 || test $? = 2", *site.inside("mail-1"))
+
+
+def subjects_at(site: Cluster, server: str) -> list[str]:
+    fetch = ["doveadm", "-f", "tab", "fetch", "-u", USER, "hdr.subject", "all"]
+    lines = subprocess.check_output([*site.inside(server), *fetch], text=True).splitlines()
+    return sorted(line for line in lines[1:] if line)
+
+
+def require_after_move_back(site: Cluster, subject: str, earlier: list[str]) -> None:
+    require(send([USER], subject) == {USER: 250}, "no mail is taken after the move back")
+    replicate(site)
+    for server in ("mail-1", "mail-2"):
+        found = subjects_at(site, server)
+        require(found == sorted([subject, *earlier]), f"{server} has {found}")
+
+
+def run(site: Cluster, options: argparse.Namespace) -> None:
+    start_pair(site, DOVEADM_PORTS)
+    dovecot.start_by_manual(site, "other", dovecot.manual_lines())
+    site.register("other", PORTS | DOVEADM_PORTS)
+    shell(f"doveadm mailbox create -u {USER} Work", *site.inside("mail-1"))
+    shell(f"printf 'Subject: filed\\n\\n' | doveadm save -u {USER} -m Work", *site.inside("mail-1"))
+
+    site.must_run("user", "move", USER, "other")
+    require(send([USER], "away") == {USER: 250}, "no mail is taken after the move")
+    shell(f"doveadm mailbox rename -u {USER} Work Job", *site.inside("other"))
+    replicate(site)
+    site.must_run("user", "move", USER, "mail")
+    require_after_move_back(site, "back", ["first", "filed", "away"])
+
+    site.must_run("user", "move", USER, "other", "--purge")
+    replicate(site)
+    require(subjects_at(site, "mail-2") == [], "the purge has not reached the standby")
+    code, said = site.run("user", "move", USER, "mail", "--purge")
+    require(code == 1 and "standby.md#moving-a-user-back" in said, f"a move back after the purge: {said}")
+
+    recipe = blocks("standby.md", "Moving a user back", "sh")[0].replace("alice@example.org", USER)
+    for server in ("mail-1", "mail-2"):
+        shell(recipe, *site.inside(server))
+    site.must_run("user", "move", USER, "mail", "--purge")
+    require_after_move_back(site, "again", ["first", "filed", "away", "back"])
+    print("Both servers have all mail after each move back, and nothing else.")
