@@ -1,5 +1,4 @@
 using MailProxy.Moves;
-using MailProxy.Moves.Ledger;
 using Microsoft.Extensions.Time.Testing;
 
 namespace MailProxy.ForeignStores.Tests;
@@ -7,6 +6,9 @@ namespace MailProxy.ForeignStores.Tests;
 /// <summary>Stands still, so that no time limit ends on a busy machine. A test names the pause that may pass.</summary>
 internal sealed class MoveClock : FakeTimeProvider
 {
+    // The threads decide whether parallel moves poll, or wait to share a request. Such pauses pass, and the date stays.
+    private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(100);
+
     /// <summary>Each <c>Task.Delay</c> of this length advances the clock to its end.</summary>
     public TimeSpan? Skips { get; set; }
 
@@ -24,11 +26,9 @@ internal sealed class MoveClock : FakeTimeProvider
             return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
         }
 
-        // Whether parallel moves share a read, and pause after it, depends on the threads.
-        if (dueTime == SharedRead<int>.ShortestPause && state is Task)
+        if (dueTime <= LongestPoll && dueTime != Skips && dueTime != Timeout.InfiniteTimeSpan && state is Task)
         {
-            _ = Task.Run(() => callback(state));
-            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+            return System.CreateTimer(callback, state, dueTime, period);
         }
 
         var timer = base.CreateTimer(callback, state, dueTime, period);

@@ -4,7 +4,7 @@ namespace MailProxy.Moves.Ledger;
 internal sealed class SharedRead<T>(Func<Task<T>> read, TimeProvider time)
 {
     // The pause after a read that several callers have shared: twice its duration, within these limits.
-    internal static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(40);
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(40);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
