@@ -78,6 +78,22 @@ public sealed class SaveAndVerifyTests
         Assert.Equal([(1, SetAsideCauses.Deleted)], await FilesAsync(rig));
     }
 
+    [Theory]
+    [InlineData(Kind.Mdbox, Kind.Maildir, "old doveadm purge")]
+    [InlineData(Kind.Reference, Kind.Mdbox, "old POST left-behind")]
+    public async Task The_repetition_of_a_killed_bulk_purge_releases_its_file(Kind from, Kind to, string deletion)
+    {
+        await using var rig = await StartAsync(from, to);
+        await rig.DoAsync(Move);
+        var purge = new PurgeStoreRequest { Store = "old", OlderThan = "0d" };
+        await rig.InterruptAsync(purge, deletion, "new ");
+        Assert.Equal([(3, SetAsideCauses.Unverified)], await FilesAsync(rig));
+
+        await rig.DoAsync(purge);
+
+        Assert.Empty(await FilesAsync(rig));
+    }
+
     [Fact]
     public async Task A_purge_that_refuses_leaves_no_file()
     {

@@ -86,7 +86,14 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
         }
     }
 
+    // After a killed purge the store may list the user no more, and the saved file still waits to be released.
     private async Task<IReadOnlyList<string>> ListAsync(StoreNode store, List<string> remarks, CancellationToken stop)
+    {
+        var listed = await ListKnownAsync(store, remarks, stop);
+        return [.. listed.Union(context.Saved.ListUnverifiedUsers(store.Id), StringComparer.Ordinal)];
+    }
+
+    private async Task<IReadOnlyList<string>> ListKnownAsync(StoreNode store, List<string> remarks, CancellationToken stop)
     {
         // This list is made from the old copies themselves, so the directory could add nothing.
         if (await context.CopiesAt(store).ListAsync(stop) is { } keepers)

@@ -38,6 +38,10 @@ internal sealed class SavedMail(MoveContext context)
     public List<SetAsideFile> ListUnverified(string user) =>
         [.. context.SetAside.ListOf(user).Where(file => file.Cause == SetAsideCauses.Unverified)];
 
+    /// <summary>Returns the users whose files from this store wait to be verified on this machine.</summary>
+    public IEnumerable<string> ListUnverifiedUsers(string store) =>
+        context.SetAside.ListFrom(store).Where(file => file.Cause == SetAsideCauses.Unverified).Select(file => file.User);
+
     /// <summary>Deletes a file of <see cref="SaveAsync"/>. Only for a caller that has deleted nothing since.</summary>
     public Task DiscardAsync(SetAsideFile file)
     {

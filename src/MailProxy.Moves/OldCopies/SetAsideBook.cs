@@ -34,6 +34,10 @@ internal sealed class SetAsideBook(MoveContext context, TextWriter notes)
     /// <exception cref="MoveException">The folder cannot be read.</exception>
     public IReadOnlyList<SetAsideFile> ListOf(string user) => Use(() => Folder?.ListOf(user) ?? []);
 
+    /// <summary>Lists the files that came from one store.</summary>
+    /// <exception cref="MoveException">The folder cannot be read.</exception>
+    public IReadOnlyList<SetAsideFile> ListFrom(string store) => [.. Use(List).Where(file => file.Store == store)];
+
     /// <summary>Deletes a file of this machine, and its hint.</summary>
     /// <exception cref="MoveException">The file has stayed.</exception>
     public async Task DeleteAsync(SetAsideFile file)
