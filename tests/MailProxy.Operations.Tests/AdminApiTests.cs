@@ -182,6 +182,21 @@ public sealed class AdminApiTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_time_that_a_node_may_wait_does_not_count_as_silence()
+    {
+        var request = new ProxyRequest<List<string>>(HttpMethod.Get, "/v1/slow") { NodeWait = TimeSpan.FromHours(1) };
+        var node = new HeldNode();
+        var at = new Uri("http://127.0.0.1:1");
+        using var client = new AdminClient(new AdminClientSettings(null, null, null, TimeSpan.FromMilliseconds(1)) { Network = node });
+
+        var waiting = request.AskAsync(client, at, default);
+        Assert.Contains("did not answer", (await ProxyRequests.Node.AskAsync(client, at, default)).Problem, StringComparison.Ordinal);
+        node.Answer.SetResult();
+
+        Assert.Equal(["late"], (await waiting).Value);
+    }
+
+    [Fact]
     public void A_token_prints_stars_and_a_bad_one_is_not_quoted()
     {
         Assert.Equal("***", AdminToken.Of(Token).ToString());
@@ -225,5 +240,16 @@ public sealed class AdminApiTests : IAsyncDisposable
             ClientCertificateRequired = true,
             CertificateChainPolicy = policy,
         };
+    }
+
+    private sealed class HeldNode : HttpMessageHandler
+    {
+        public TaskCompletionSource Answer { get; } = new();
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            await Answer.Task.WaitAsync(cancellationToken);
+            return new(HttpStatusCode.OK) { Content = new StringContent("""["late"]""") };
+        }
     }
 }

@@ -60,12 +60,12 @@ public sealed class NodeProbesTests
         proxy.Users.Answer = new TaskCompletionSource<AuthenticationResult>().Task;
         await using var watch = new NodeWatch(proxy.Node);
 
-        var first = watch.LookAsync(CancellationToken.None);
+        var first = watch.LookAsync(SingleProxy.ProxyRequests.Problems.NodeWait, CancellationToken.None);
         await Eventually.TrueAsync(() => !proxy.Probed.IsEmpty);
         proxy.Pass(3.5);
         Assert.True(await first is { IsLooking: true, Findings: [] });
 
-        var second = watch.LookAsync(CancellationToken.None);
+        var second = watch.LookAsync(SingleProxy.ProxyRequests.Problems.NodeWait, CancellationToken.None);
         proxy.Pass(1.5);
         Assert.Equal(
             [("store_down", "imap at memory:store-1:143: no greeting within 5 s"), ("directory_down", "no answer within 5 s")],
@@ -82,7 +82,7 @@ public sealed class NodeProbesTests
 
         Assert.Empty(proxy.Probed);
         Assert.All(watch.Samples.Read(withDay: false).Samples, sample => Assert.Equal(0, sample.Time.Second % 10));
-        var finding = Assert.Single((await watch.LookAsync(CancellationToken.None)).Findings);
+        var finding = Assert.Single((await watch.LookAsync(SingleProxy.ProxyRequests.Problems.NodeWait, CancellationToken.None)).Findings);
         Assert.True(finding.Since < proxy.Time.GetUtcNow());
     }
 }

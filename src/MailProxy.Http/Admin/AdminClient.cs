@@ -31,7 +31,7 @@ public sealed class AdminClient : IDisposable
             ConnectTimeout = settings.Patience,
             SslOptions = ClientTls.Options(settings.Authorities, settings.Certificate),
         };
-        _http = new HttpClient(handler, disposeHandler: settings.Network is null) { Timeout = settings.Patience };
+        _http = new HttpClient(handler, disposeHandler: settings.Network is null) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
     /// <summary>
@@ -50,7 +50,7 @@ public sealed class AdminClient : IDisposable
         {
             using var request = new HttpRequestMessage(method, new Uri(node, path));
             request.Headers.Authorization = _settings.Token is null ? null : new AuthenticationHeaderValue("Bearer", _settings.Token.Reveal());
-            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            using var response = await SendWithinAsync(_settings.Patience, request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             if (!response.IsSuccessStatusCode)
             {
                 return Explain(node, response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancellationToken));
@@ -95,7 +95,7 @@ public sealed class AdminClient : IDisposable
                 },
             };
             request.Headers.Authorization = _settings.Token is null ? null : new AuthenticationHeaderValue("Bearer", _settings.Token.Reveal());
-            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            using var response = await SendWithinAsync(_settings.Patience, request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
             if (response.IsSuccessStatusCode)
             {
@@ -136,8 +136,10 @@ public sealed class AdminClient : IDisposable
     }
 
     /// <summary>Sends any request, and reads its JSON.</summary>
+    /// <param name="nodeWait">How long a healthy node may wait before it answers this request. The timeout is that much longer.</param>
     public async Task<AdminAnswer<T>> SendAsync<T>(
-        HttpMethod method, Uri node, string path, JsonTypeInfo<T> type, CancellationToken cancellationToken, byte[]? json = null)
+        HttpMethod method, Uri node, string path, JsonTypeInfo<T> type, CancellationToken cancellationToken, byte[]? json = null,
+        TimeSpan nodeWait = default)
         where T : class
     {
         if (Refusal(node) is { } refusal)
@@ -145,13 +147,14 @@ public sealed class AdminClient : IDisposable
             return new AdminAnswer<T>(null, refusal);
         }
 
+        var timeout = _settings.Patience + nodeWait;
         try
         {
             using var request = new HttpRequestMessage(method, new Uri(node, path));
             request.Headers.Add(AuditedHeader, "1");
             request.Content = json is null ? null : new ByteArrayContent(json) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
             request.Headers.Authorization = _settings.Token is null ? null : new AuthenticationHeaderValue("Bearer", _settings.Token.Reveal());
-            using var response = await _http.SendAsync(request, cancellationToken);
+            using var response = await SendWithinAsync(timeout, request, HttpCompletionOption.ResponseContentRead, cancellationToken);
             var octets = await response.Content.ReadAsByteArrayAsync(cancellationToken);
             return response.IsSuccessStatusCode
                 ? new AdminAnswer<T>(JsonSerializer.Deserialize(octets, type), null)
@@ -163,12 +166,20 @@ public sealed class AdminClient : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new AdminAnswer<T>(null, $"{node.Authority} did not answer within {_settings.Patience.TotalSeconds:0} s");
+            return new AdminAnswer<T>(null, $"{node.Authority} did not answer within {Math.Floor(timeout.TotalSeconds):0} s");
         }
         catch (HttpRequestException exception)
         {
             return new AdminAnswer<T>(null, $"{node.Authority}: {Explain(exception)}");
         }
+    }
+
+    private async Task<HttpResponseMessage> SendWithinAsync(
+        TimeSpan timeout, HttpRequestMessage request, HttpCompletionOption until, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(timeout);
+        return await _http.SendAsync(request, until, limit.Token);
     }
 
     private string? Refusal(Uri node) => node.Scheme switch

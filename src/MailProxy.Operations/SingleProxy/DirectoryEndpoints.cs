@@ -15,9 +15,6 @@ internal sealed class DirectoryEndpoints(WatchedNode node, ILogger logger)
     private const int ToldAddresses = 16;
     private const int MostDisputed = 4;
 
-    // The command status sends up to three of these requests, one after the other.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-
     // They are asked about again, so that the problem stays until the directories agree.
     private volatile IReadOnlyList<string> _disputed = [];
 
@@ -110,7 +107,7 @@ internal sealed class DirectoryEndpoints(WatchedNode node, ILogger logger)
     private async Task<Dictionary<string, T>> AskAsync<T>(
         IReadOnlyList<string> names, Func<string, CancellationToken, ValueTask<T>> ask, HttpContext context)
     {
-        using var timeout = new CancellationTokenSource(Patience, node.Time);
+        using var timeout = new CancellationTokenSource(ProxyRequests.Directory.NodeWait, node.Time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
         var answers = new ConcurrentDictionary<string, T>();
         var asking = Parallel.ForEachAsync(

@@ -9,9 +9,6 @@ namespace MailProxy.Operations.SingleProxy;
 /// <summary>Answers the requests about one proxy's locks. With Consul, the command has written the change there before.</summary>
 internal sealed class LockEndpoints(WatchedNode node, ILogger logger)
 {
-    // A change in Consul reaches a proxy within a second. A thief gets no more time than that.
-    private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan UnlockPatience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(20);
 
     private IReadOnlyDictionary<string, string> Locks => node.Routing.Router.Locks;
@@ -38,7 +35,7 @@ internal sealed class LockEndpoints(WatchedNode node, ILogger logger)
         }
 
         var consul = (RoutingService)node.Routing;
-        if (await WaitAsync(() => Locks.ContainsKey(name), LockPatience, context.RequestAborted))
+        if (await WaitAsync(() => Locks.ContainsKey(name), ProxyRequests.Lock.NodeWait, context.RequestAborted))
         {
             return Done(name, isChange: false);
         }
@@ -55,7 +52,7 @@ internal sealed class LockEndpoints(WatchedNode node, ILogger logger)
         if (node.Routing is RoutingService consul)
         {
             consul.Locks.Drop(name);
-            await WaitAsync(() => !Locks.ContainsKey(name) || consul.HasLostConsul, UnlockPatience, context.RequestAborted);
+            await WaitAsync(() => !Locks.ContainsKey(name) || consul.HasLostConsul, ProxyRequests.Unlock.NodeWait, context.RequestAborted);
             if (consul.HasLostConsul)
             {
                 consul.Locks.Overrule(name);

@@ -17,16 +17,19 @@ internal class ProxyRequest<TQuery, TAnswer>(HttpMethod method, string path, Jso
     /// <summary>If set, the parameters are sent as a body of JSON. A client that sends a wrong body is shown this form.</summary>
     public string? BodyForm { get; init; }
 
+    /// <summary>How long a healthy proxy may wait for something else before it answers.</summary>
+    public TimeSpan NodeWait { get; init; }
+
     private JsonTypeInfo<TAnswer> AnswerType => (JsonTypeInfo<TAnswer>)Json.GetTypeInfo(typeof(TAnswer));
 
     public Task<AdminAnswer<TAnswer>> SendAsync(AdminClient client, Uri node, TQuery query, CancellationToken stop)
     {
         if (BodyForm is not null)
         {
-            return client.SendAsync(method, node, path, AnswerType, stop, JsonSerializer.SerializeToUtf8Bytes(query, Json));
+            return client.SendAsync(method, node, path, AnswerType, stop, JsonSerializer.SerializeToUtf8Bytes(query, Json), NodeWait);
         }
 
-        return client.SendAsync(method, node, path + QueryText.Write(query), AnswerType, stop);
+        return client.SendAsync(method, node, path + QueryText.Write(query), AnswerType, stop, nodeWait: NodeWait);
     }
 
     /// <summary>Fills in the parameters, so that <see cref="ProxyNodes"/> can send the request to each proxy.</summary>

@@ -40,11 +40,21 @@ internal static class ProxyRequests
     public static readonly ProxyRequest<NamesQuery, List<UserLine>> UserStates = new(Post, "/v1/users/states") { BodyForm = NamesQuery.Form };
     public static readonly ProxyRequest<UnblockQuery, AdminUnblocked> Unblock = new(Post, "/v1/unblock", Sparse);
     public static readonly ProxyRequest<UserQuery, AdminFlushed> Flush = new(Post, "/v1/flush", Sparse);
-    public static readonly ProxyRequest<LockQuery, NodeLock> Lock = new(Post, "/v1/lock");
-    public static readonly ProxyRequest<UserQuery, NodeLock> Unlock = new(Post, "/v1/unlock");
+    public static readonly ProxyRequest<LockQuery, NodeLock> Lock = new(Post, "/v1/lock")
+    {
+        // A change in Consul reaches a proxy within a second. A thief gets no more time than that.
+        NodeWait = TimeSpan.FromSeconds(1),
+    };
+
+    public static readonly ProxyRequest<UserQuery, NodeLock> Unlock = new(Post, "/v1/unlock") { NodeWait = TimeSpan.FromSeconds(3) };
     public static readonly ProxyRequest<Dictionary<string, string>> Locks = new(Get, "/v1/locks");
 
-    public static readonly ProxyRequest<NodeFindings> Problems = new(Get, "/v1/problems");
+    public static readonly ProxyRequest<NodeFindings> Problems = new(Get, "/v1/problems")
+    {
+        // The commands of 1.1.0 and before wait only 5 s in all.
+        NodeWait = TimeSpan.FromSeconds(3.5),
+    };
+
     public static readonly ProxyRequest<TrafficQuery, NodeTraffic> Traffic = new(Get, "/v1/traffic");
     public static readonly ProxyRequest<LimitQuery, List<SenderLine>> Senders = new(Get, "/v1/senders");
     public static readonly ProxyRequest<LimitQuery, List<AuditLine>> Audit = new(Get, "/v1/audit");
@@ -55,7 +65,14 @@ internal static class ProxyRequests
 
     public static readonly ProxyRequest<HistoryQuery, NodeMail> Mail = new(Post, "/v1/mail");
 
-    public static readonly ProxyRequest<NamesQuery, NodeDirectory> Directory = new(Post, "/v1/directory") { BodyForm = NamesQuery.Form };
+    public static readonly ProxyRequest<NamesQuery, NodeDirectory> Directory = new(Post, "/v1/directory")
+    {
+        BodyForm = NamesQuery.Form,
+
+        // The command status sends up to three of these requests, one after the other.
+        NodeWait = TimeSpan.FromSeconds(1),
+    };
+
     public static readonly ProxyRequest<AcceptedUsers> AcceptUserLoss = new(Post, "/v1/directory/accept-loss");
 
     public static readonly ProxyRequest<List<LostKey>> LostRoutes = new(Get, "/v1/routes/lost");

@@ -21,7 +21,7 @@ internal sealed class WatchEndpoints(NodeWatch watch, AuditTrail audit, ILogger 
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.Serve(ProxyRequests.Problems, (_, context) => watch.LookAsync(context.RequestAborted));
+        routes.Serve(ProxyRequests.Problems, (_, context) => watch.LookAsync(ProxyRequests.Problems.NodeWait, context.RequestAborted));
         routes.Serve(ProxyRequests.Traffic, (query, _) => watch.Samples.Read(withDay: query.Day is not null));
         routes.Serve(ProxyRequests.Senders, (query, _) => watch.Senders(Limit(query.Limit, SendersRequest.Most)));
         routes.Serve(ProxyRequests.Mail, SearchAsync);

@@ -11,9 +11,6 @@ internal sealed class NodeWatch : IAsyncDisposable
     // Somebody who spreads mail over many proxies is still among each one's busiest senders.
     private const int ToldSenders = 20;
 
-    // A command waits 5 s for a proxy's answer.
-    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(3.5);
-
     private readonly BackgroundLoop _loop = new();
     private readonly Meter _meter = new("MailProxy.Problems");
     private readonly NodeProbes _probes;
@@ -51,10 +48,11 @@ internal sealed class NodeWatch : IAsyncDisposable
         });
     }
 
-    public async Task<NodeFindings> LookAsync(CancellationToken stop)
+    /// <param name="longestWait">How long the answer may wait for running probes.</param>
+    public async Task<NodeFindings> LookAsync(TimeSpan longestWait, CancellationToken stop)
     {
         var probing = _probes.RefreshAsync();
-        await probing.WaitAsync(LongestWait, Node.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await probing.WaitAsync(longestWait, Node.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return new(
             Node.Name, !probing.IsCompleted, Node.Routing.Router.Stores.Count, _finder.Find(), Senders(ToldSenders),
             Node.Proxy.Settings.Submission.AlarmRecipients)
