@@ -22,6 +22,9 @@ public sealed record KeptCopies(OldCopySize? Old, bool HasStagedMail)
 {
     /// <summary>True while the user's Maildir lags behind the store. Null from stores up to version 1.1.0.</summary>
     public bool? IsMaildirBehind { get; init; }
+
+    /// <summary>True if the store writes Maildirs, which another server could use too. Null from stores up to version 1.1.0.</summary>
+    public bool? HasMaildirs { get; init; }
 }
 
 /// <param name="Since">The time of the fence. Stores up to commit e2ebe377 recorded none.</param>

@@ -52,11 +52,13 @@ public sealed class SaveAndVerifyTests
         Assert.Equal("w", rig.New.Bodies(Alice, "Work"));
     }
 
-    [Fact]
-    public async Task A_user_of_pop3_may_empty_the_inbox_during_a_purge()
+    [Theory]
+    [InlineData(Kind.Mdbox, "old doveadm purge")]
+    [InlineData(Kind.Reference, "old POST left-behind")]
+    public async Task A_user_of_pop3_may_empty_the_inbox_during_a_purge(Kind from, string deletion)
     {
-        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
-        rig.Network.Before("old doveadm purge", () => Assert.True(rig.New.Expunge(Alice, 1) && rig.New.Expunge(Alice, 2)));
+        await using var rig = await StartAsync(from, Kind.Mdbox);
+        rig.Network.Before(deletion, () => Assert.True(rig.New.Expunge(Alice, 1) && rig.New.Expunge(Alice, 2)));
 
         await rig.DoAsync(Move with { Purge = true });
 

@@ -60,11 +60,12 @@ internal sealed class ReferenceCopies(MoveContext context, StoreNode store) : IS
     {
         var user = order.Copies.User;
         var old = await StateAsync(user, stop);
+        var isInboxSeparate = await Clients.AskAsync(store, client => client.CopiesAsync(user, stop)) is { HasMaildirs: false };
         if (old.Serving != UserServing.Fenced)
         {
             if (!old.HasMail)
             {
-                return new(0, 0, 0, 0, [], []);
+                return new(0, 0, 0, 0, [], []) { IsInboxSeparate = isInboxSeparate };
             }
 
             throw new MoveException(
@@ -85,7 +86,7 @@ internal sealed class ReferenceCopies(MoveContext context, StoreNode store) : IS
         try
         {
             var result = await copy.PurgeAsync(request, stop);
-            return new(result.Messages, result.Octets, 0, result.SetAside, result.Files, []);
+            return new(result.Messages, result.Octets, 0, result.SetAside, result.Files, []) { IsInboxSeparate = isInboxSeparate };
         }
         catch (MoveException refusal) when (saved is not null && refusal.Cause == MoveCauses.Parted)
         {

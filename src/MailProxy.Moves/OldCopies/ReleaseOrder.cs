@@ -10,6 +10,6 @@ internal sealed record ReleaseOrder(string User, string Store, StoreNode Live, T
     /// <summary>True if whole folders were saved and deleted, so that a live folder may have emptied with them.</summary>
     public bool IsPurge { get; init; }
 
-    /// <summary>True if a probe has shown that the INBOXes are two. A user of POP3 may empty the live one at any time.</summary>
+    /// <summary>True if the INBOXes are known to be two, as by a probe. A user of POP3 may empty the live one at any time.</summary>
     public bool IsInboxSeparate { get; init; }
 }

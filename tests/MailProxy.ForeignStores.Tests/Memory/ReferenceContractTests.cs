@@ -172,7 +172,7 @@ public sealed class ReferenceContractTests
         var isLeft = (await client.ListLeftBehindAsync("", Stop))!.Users.Any(one => one.User == user);
         var files = (await client.ListSetAsideAsync(Stop))!.Where(file => file.User == user).Select(file => (file.Octets, file.Cause));
         var items = await client.ReadMailAsync(user, Stop).CountAsync(Stop);
-        return $" old:{copies.Old?.Octets}:{isLeft} {copies.HasStagedMail} aside:{string.Join(',', files.Order())} items:{items}";
+        return $" old:{copies.Old?.Octets}:{isLeft} {copies.HasStagedMail} {copies.HasMaildirs} aside:{string.Join(',', files.Order())} items:{items}";
     }
 
     private sealed record Side(StoreMoveClient Client, string Address, Func<string, Task<bool>> DeliverAsync);

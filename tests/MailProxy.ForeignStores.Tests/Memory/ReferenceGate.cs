@@ -75,7 +75,7 @@ internal sealed class ReferenceGate(MemoryReferenceStore store)
             old = new(fence.Time, own.Messages.Count(), own.Messages.Sum(message => message.Entry.Size));
         }
 
-        return new(old, !Staged(user).IsEmpty) { IsMaildirBehind = false };
+        return new(old, !Staged(user).IsEmpty) { IsMaildirBehind = false, HasMaildirs = false };
     }
 
     public IReadOnlyDictionary<uint, UInt128> Digest(StoredFolder folder) =>

@@ -112,6 +112,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
             await MoveAsync(Source, Target);
             var octets = 2 * Mail("a").Length;
             Assert.Equal(new(_time.GetUtcNow(), 2, octets), (await Source.Client.CopiesAsync(Alice, Stop))!.Old);
+            Assert.Equal(Source.Store.Engine.Kind == EngineKind.Maildir, (await Source.Client.CopiesAsync(Alice, Stop))!.HasMaildirs);
             Assert.Equal(octets, (await Source.Client.TotalsAsync(Stop)).OldOctets);
 
             Assert.Equal(2, (await PurgeAsync()).Messages);

@@ -71,6 +71,7 @@ internal sealed class EngineMoves(StoreParts parts)
         var copies = new KeptCopies(null, hasStagedMail)
         {
             IsMaildirBehind = parts.Database.Get(StoreTable.Unwritten, Encoding.UTF8.GetBytes(user)) is not null,
+            HasMaildirs = parts.Engine.Kind == EngineKind.Maildir,
         };
         if (view.Record.Fence is not { } fence || !UserList.HasAnything(user))
         {
