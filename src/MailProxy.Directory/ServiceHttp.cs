@@ -16,6 +16,7 @@ internal static class ServiceHttp
         {
             MaxConnectionsPerServer = connections,
             ConnectTimeout = timeout,
+            ConnectCallback = Dialer.ConnectHttpAsync,
 
             // A connection is replaced after this time, because the host name may point to another IP address by then.
             PooledConnectionLifetime = TimeSpan.FromMinutes(2),

@@ -1,18 +1,26 @@
 namespace MailProxy.Runtime;
 
 /// <summary>
-/// Replaces an HTTP handler, and so its kept connections, when the CAs or certificates for them have changed. Requests that are
-/// under way finish on the old connections. Thread-safe.
+/// Replaces an HTTP handler, and so its kept connections, when the CAs or certificates for them have changed, or when a host name
+/// has lost an address. Requests that are under way finish on the old connections. Thread-safe.
 /// </summary>
-/// <param name="renew">Is called before each request, by one thread at a time. Returns a new handler, or null to keep the old.</param>
-public sealed class RenewedHandler(HttpMessageHandler first, Func<HttpMessageHandler?> renew) : HttpMessageHandler
+/// <param name="renew">
+/// Is called before each request, by one thread at a time. Its argument is true if the request's host has lost an address.
+/// Returns a new handler, or null to keep the old.
+/// </param>
+public sealed class RenewedHandler(HttpMessageHandler first, Func<bool, HttpMessageHandler?> renew, HostResolver resolver) : HttpMessageHandler
 {
     private readonly Lock _gate = new();
     private Generation _current = new(first);
+    private long _losses = resolver.Losses;
+
+    /// <summary>For connections that only a lost address makes outdated.</summary>
+    public static RenewedHandler Of(Func<HttpMessageHandler> create) =>
+        new(create(), hasLostAddress => hasLostAddress ? create() : null, HostResolver.Shared);
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        var used = Enter();
+        var used = Enter(request.RequestUri!);
         try
         {
             return await used.SendAsync(request, cancellationToken);
@@ -33,12 +41,14 @@ public sealed class RenewedHandler(HttpMessageHandler first, Func<HttpMessageHan
         base.Dispose(disposing);
     }
 
-    private Generation Enter()
+    private Generation Enter(Uri url)
     {
         lock (_gate)
         {
-            if (renew() is { } next)
+            var hasLostAddress = url.HostNameType == UriHostNameType.Dns && resolver.HasLostSince(url.IdnHost, _losses);
+            if (renew(hasLostAddress) is { } next)
             {
+                _losses = resolver.Losses;
                 _current.Leave();
                 _current = new(next);
             }

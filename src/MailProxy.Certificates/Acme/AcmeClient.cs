@@ -16,7 +16,8 @@ internal sealed class AcmeClient(AcmeOptions options, ECDsa? account = null) : I
 
     private const int LargestAnswer = 1024 * 1024;
 
-    private readonly HttpClient _http = new(new AbsoluteNames(new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = TlsOf(options) }))
+    private readonly HttpClient _http = new(new AbsoluteNames(
+        new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = TlsOf(options), ConnectCallback = Dialer.ConnectHttpAsync }))
     {
         Timeout = TimeSpan.FromSeconds(30),
         MaxResponseContentBufferSize = LargestAnswer,

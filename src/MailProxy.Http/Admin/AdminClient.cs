@@ -29,6 +29,7 @@ public sealed class AdminClient : IDisposable
             UseProxy = false,
             PooledConnectionLifetime = KeptConnections.GreatestAge,
             ConnectTimeout = settings.Patience,
+            ConnectCallback = Dialer.ConnectHttpAsync,
             SslOptions = ClientTls.Options(settings.Authorities, settings.Certificate),
         };
         _http = new HttpClient(handler, disposeHandler: settings.Network is null) { Timeout = Timeout.InfiniteTimeSpan };

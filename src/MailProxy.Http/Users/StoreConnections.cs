@@ -37,14 +37,14 @@ internal sealed class StoreConnections : IDisposable
         (_transport, _sources) = (transport, settings.Sources);
         (_clear, _clearOnce) = (Create(ConnectClearAsync), Create(ConnectClearAsync, keepsConnections: false));
         var trust = settings.Trust();
-        _encrypted = new(new RenewedHandler(HandlerOf(ConnectEncryptedAsync, keepsConnections: true), Renew));
+        _encrypted = new(new RenewedHandler(HandlerOf(ConnectEncryptedAsync, keepsConnections: true), Renew, HostResolver.Shared));
         _encryptedOnce = Create(ConnectEncryptedAsync, keepsConnections: false);
 
-        SocketsHttpHandler? Renew()
+        SocketsHttpHandler? Renew(bool hasLostAddress)
         {
             var before = trust;
             trust = settings.Trust();
-            return trust == before ? null : HandlerOf(ConnectEncryptedAsync, keepsConnections: true);
+            return trust == before && !hasLostAddress ? null : HandlerOf(ConnectEncryptedAsync, keepsConnections: true);
         }
 
         ValueTask<Stream> ConnectClearAsync(DnsEndPoint address, CancellationToken stop) => ConnectAsync(address, null, stop);
@@ -82,7 +82,8 @@ internal sealed class StoreConnections : IDisposable
         return options;
     }
 
-    private static HttpMessageInvoker Create(Connect connect, bool keepsConnections = true) => new(HandlerOf(connect, keepsConnections));
+    private static HttpMessageInvoker Create(Connect connect, bool keepsConnections = true) =>
+        new(RenewedHandler.Of(() => HandlerOf(connect, keepsConnections)));
 
     private static SocketsHttpHandler HandlerOf(Connect connect, bool keepsConnections) => new()
     {
@@ -124,8 +125,11 @@ internal sealed class StoreConnections : IDisposable
         return (await connected.Task).KeptAlive().AsStream();
     }
 
-    private ValueTask<Stream> FromSourceAsync(DnsEndPoint address, Func<EndPoint, CancellationToken, ValueTask<Stream>> connect, CancellationToken stop) =>
-        _sources(address.Host)?.ConnectAsync(address, connect, stop) ?? connect(address, stop);
+    private ValueTask<Stream> FromSourceAsync(DnsEndPoint address, Func<EndPoint, CancellationToken, ValueTask<Stream>> connect, CancellationToken stop)
+    {
+        var sources = _sources(address.Host);
+        return Dialer.ConnectAsync(address.Host, address.Port, (to, cancel) => sources?.ConnectAsync(to, connect, cancel) ?? connect(to, cancel), stop);
+    }
 
     private ValueTask<Stream> ConnectAsync(DnsEndPoint address, SslClientAuthenticationOptions? tls, CancellationToken stop) =>
         FromSourceAsync(address, (to, cancel) => ConnectAsync(address, to, tls, cancel), stop);

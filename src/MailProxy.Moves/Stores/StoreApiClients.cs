@@ -107,19 +107,15 @@ internal sealed class StoreApiClients(StoreReach reach) : IDisposable
         }
     }
 
-    private HttpClient Create(Uri address, TimeSpan patience, StoreTrust? own)
+    private SocketsHttpHandler CreateHandler(Uri address, TimeSpan patience, StoreTrust? own)
     {
-        if (reach.Network is { } network)
-        {
-            return new HttpClient(network, disposeHandler: false) { BaseAddress = address, Timeout = patience };
-        }
-
         var handler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             UseProxy = false,
             UseCookies = false,
             ConnectTimeout = Connect,
+            ConnectCallback = Runtime.Dialer.ConnectHttpAsync,
             PooledConnectionLifetime = patience == Timeout.InfiniteTimeSpan ? TimeSpan.Zero : Runtime.KeptConnections.GreatestAge,
             SslOptions = new SslClientAuthenticationOptions { TargetHost = address.Host },
         };
@@ -135,6 +131,17 @@ internal sealed class StoreApiClients(StoreReach reach) : IDisposable
             handler.SslOptions.CertificateChainPolicy = policy;
         }
 
+        return handler;
+    }
+
+    private HttpClient Create(Uri address, TimeSpan patience, StoreTrust? own)
+    {
+        if (reach.Network is { } network)
+        {
+            return new HttpClient(network, disposeHandler: false) { BaseAddress = address, Timeout = patience };
+        }
+
+        var handler = Runtime.RenewedHandler.Of(() => CreateHandler(address, patience, own));
         var http = new HttpClient(handler) { BaseAddress = address, Timeout = patience };
         if (own?.Name is { } name)
         {

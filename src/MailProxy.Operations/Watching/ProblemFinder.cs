@@ -148,6 +148,7 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
             (CheckNames.Log, _, { } notice) => LinesDropped.At(node.Name, notice),
             _ => null,
         }),
+        .. HostResolver.Shared.Problems.Select(problem => ProxyWarns.At(node.Name, problem)),
         node.Audit?.Notice is { } unsaved ? LinesDropped.At(node.Name, unsaved) : null,
         node.Proxy.Limits.Count >= node.Proxy.Settings.Limits.Connections
             ? ProxyFull.At(node.Name, $"it has the {node.Proxy.Settings.Limits.Connections} connections of Limits:Connections")

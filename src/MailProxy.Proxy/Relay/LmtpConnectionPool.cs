@@ -235,12 +235,13 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
 
     private LmtpConnection? CutUnlessUsable(LmtpConnection idle, StoreNode node, StoreTlsIdentity tls)
     {
-        if (IsCurrent(idle, node) && IsTrusted(idle, tls) && !idle.Connection.Connection.ConnectionClosed.IsCancellationRequested)
+        var isOpen = !idle.Connection.Connection.ConnectionClosed.IsCancellationRequested;
+        if (isOpen && IsCurrent(idle, node) && IsTrusted(idle, tls) && !StoreResolver.IsOutdated(idle.Connection))
         {
             return idle;
         }
 
-        // The store has closed the connection, its registration has changed, or the trust has ended.
+        // The store has closed the connection, its registration or address has changed, or the trust has ended.
         _ = idle.CutAsync().AsTask();
         return null;
     }
@@ -283,7 +284,8 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
         }
     }
 
-    private bool IsFresh(LmtpConnection idle, int newer) => time.GetElapsedTime(idle.IdleSince) < (newer < KeptLong ? IdleLimit : SurplusLimit);
+    private bool IsFresh(LmtpConnection idle, int newer) =>
+        time.GetElapsedTime(idle.IdleSince) < (newer < KeptLong ? IdleLimit : SurplusLimit) && !StoreResolver.IsOutdated(idle.Connection);
 
     private bool TakeStarving(string store) => _starving.Find(opening => opening.Store == store) is { } first && _starving.Remove(first);
 

@@ -3,6 +3,8 @@ namespace MailProxy.Routing.Consul;
 /// <summary>The metadata of the store service in Consul. Stores write this metadata, and proxies read it.</summary>
 internal static class StoreMeta
 {
+    public const string Exclusive = "exclusive";
+
     public const string Login = "login";
 
     public const string Term = "term";

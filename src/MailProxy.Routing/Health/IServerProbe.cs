@@ -24,4 +24,7 @@ public sealed record ServerProblem(StoreService Service, string Text, bool IsDef
 {
     /// <summary>True if this proxy is sending the server more than it can take at once, which explains some seconds of silence.</summary>
     public bool IsPressed { get; init; }
+
+    /// <inheritdoc cref="ProbeProblem.IsLocal"/>
+    public bool IsLocal { get; init; }
 }

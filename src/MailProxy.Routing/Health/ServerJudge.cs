@@ -45,10 +45,10 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         var looking = LookAsync(store, server, main, cancellationToken);
         await ((Task)looking).WaitAsync(Late, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var isClear = looking.IsCompleted && await looking is null or { IsDefinite: true };
+        var isClear = looking.IsCompleted && await looking is null or { IsDefinite: true } or { IsLocal: true };
         var living = isClear ? Task.FromResult(false) : _life.FindAsync(store, server, main, mayEndSession: !isPressed, limit.Token);
         var problem = await looking;
-        if (problem is null or { IsDefinite: true })
+        if (problem is null or { IsDefinite: true } or { IsLocal: true })
         {
             await limit.CancelAsync();
         }
@@ -62,7 +62,7 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
             return null;
         }
 
-        return new(main, problem.Text, problem.IsDefinite, isAlive || isPressed) { IsPressed = isPressed };
+        return new(main, problem.Text, problem.IsDefinite, isAlive || isPressed) { IsPressed = isPressed, IsLocal = problem.IsLocal };
     }
 
     public async Task<bool> LivesAsync(StoreNode store, StoreCandidate server, StoreService silent, CancellationToken cancellationToken)
@@ -164,7 +164,7 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
             problem = await health.LookAsync(store, service, endpoint, options.ProbeTimeout, cancellationToken);
         }
 
-        if (problem is null)
+        if (problem is null or { IsLocal: true })
         {
             return new(null, "", isInDoubt);
         }

@@ -25,7 +25,7 @@ public static class PullClients
     /// <param name="connections">The maximum number of connections at the same time.</param>
     public static HttpClient Create(SslClientAuthenticationOptions tls, int connections)
     {
-        var handler = new SocketsHttpHandler
+        var handler = RenewedHandler.Of(() => new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             UseProxy = false,
@@ -34,7 +34,8 @@ public static class PullClients
             ConnectTimeout = ConnectLimit,
             MaxConnectionsPerServer = connections,
             SslOptions = tls,
-        };
+            ConnectCallback = Dialer.ConnectHttpAsync,
+        });
         return new HttpClient(handler) { MaxResponseContentBufferSize = PullSource.MaxAnswerOctets, Timeout = AnswerLimit };
     }
 

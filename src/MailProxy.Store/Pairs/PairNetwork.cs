@@ -57,26 +57,57 @@ public sealed record PairNetwork(string Host, int Port, StoreAccess Access, Serv
     /// <exception cref="IOException">The connection could not be made.</exception>
     internal PairWire Connect(string host, int port)
     {
-        // The socket stays in blocking mode, which saves one thread wake-up for each commit group.
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        using var limit = new CancellationTokenSource(Silence);
-        try
-        {
-            using var abort = limit.Token.Register(socket.Dispose);
-            socket.Connect(Dns.GetHostAddresses(host).FirstOrDefault() ?? throw new SocketException((int)SocketError.HostNotFound), port);
-        }
-        catch (Exception error) when (PairWire.IsEnd(error))
-        {
-            socket.Dispose();
-            throw new IOException(limit.IsCancellationRequested ? "It does not answer." : error.Message, error);
-        }
-
+        var socket = ConnectToAny(host, port);
         return Open(socket, tls =>
         {
             var options = ClientOptions();
             options.TargetHost = host;
             tls.AuthenticateAsClient(options);
         });
+    }
+
+    private Socket ConnectToAny(string host, int port)
+    {
+        IReadOnlyList<IPAddress> addresses;
+        using var limit = new CancellationTokenSource(Silence);
+        try
+        {
+            addresses = HostResolver.Shared.Resolve(host, limit.Token);
+        }
+        catch (Exception error) when (error is SocketException or OperationCanceledException)
+        {
+            throw new IOException(error is SocketException ? error.Message : "The DNS does not answer.", error);
+        }
+
+        for (var next = 0; ; next++)
+        {
+            try
+            {
+                return ConnectTo(new(addresses[next], port));
+            }
+            catch (IOException) when (next + 1 < addresses.Count)
+            {
+                continue;
+            }
+        }
+    }
+
+    private Socket ConnectTo(IPEndPoint address)
+    {
+        // The socket stays in blocking mode, which saves one thread wake-up for each commit group.
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        using var limit = new CancellationTokenSource(Silence);
+        try
+        {
+            using var abort = limit.Token.Register(socket.Dispose);
+            socket.Connect(address);
+            return socket;
+        }
+        catch (Exception error) when (PairWire.IsEnd(error))
+        {
+            socket.Dispose();
+            throw new IOException(limit.IsCancellationRequested ? "It does not answer." : error.Message, error);
+        }
     }
 
     private PairWire Open(Socket socket, Action<SslStream> shakeHands)

@@ -244,6 +244,7 @@ internal sealed class StoreHost : INode
         Warnings = () => [.. FindWarnings()],
         Admit = _identity!.AdmitAsync,
         Term = _pair?.Term ?? 0,
+        IsExclusive = true,
         Listening = [.. _servers.Select(server => (IPEndPoint)server.BoundEndPoint)],
         Tls = TlsMode(),
         Login = _config.Access.TrustedClients.Count > 0 ? "external" : _tokens is not null ? "token" : "master",

@@ -58,6 +58,24 @@ public sealed class CatalogFeedTests
         Assert.Equal([RouteChange.Nobody, RouteChange.Anybody], changes);
     }
 
+    [Theory]
+    [InlineData("passing", "passing", "10.0.0.2")]
+    [InlineData("critical", "passing", "10.0.0.2")]
+    [InlineData("passing", "critical", "10.0.0.1")]
+    [InlineData("critical", "critical", "10.0.0.2")]
+    public async Task A_reference_store_that_has_registered_at_two_agents_is_one_server(string older, string newer, string expected)
+    {
+        static ServiceHealth At(int number, string status)
+        {
+            var store = FeedRig.On($"host-{number}", FeedRig.Store("s1", status, $"10.0.0.{number}", ("imap", "143"), ("exclusive", "true")));
+            return store with { Service = store.Service with { CreateIndex = (ulong)number } };
+        }
+
+        var rig = new FeedRig();
+        await rig.CatalogAsync(At(1, older), At(2, newer));
+        Assert.Equal(expected, Assert.Single(rig.Router.View.Stores["s1"].Candidates).Address);
+    }
+
     [Fact]
     public async Task An_empty_answer_keeps_the_stores()
     {

@@ -19,12 +19,21 @@ internal sealed class ScriptedServerProbe : IServerProbe
     /// <summary>How often this proxy was asked about another proxy's report.</summary>
     public int Asked { get; private set; }
 
+    /// <summary>True if this proxy cannot try any server, as without the DNS.</summary>
+    public bool IsInTrouble { get; set; }
+
+    public int Probes { get; private set; }
+
     public void Silence(string server) => _silent[server] = true;
 
     public void Revive(string server) => _silent.TryRemove(server, out _);
 
-    public Task<ServerProblem?> ProbeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken) =>
-        Task.FromResult(_silent.ContainsKey(server.Server) ? new ServerProblem(StoreService.Imap, "no answer") : null);
+    public Task<ServerProblem?> ProbeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken)
+    {
+        Probes++;
+        var fails = IsInTrouble || _silent.ContainsKey(server.Server);
+        return Task.FromResult(fails ? new ServerProblem(StoreService.Imap, "no answer") { IsLocal = IsInTrouble } : null);
+    }
 
     public Task<bool> LivesAsync(StoreNode store, StoreCandidate server, StoreService silent, CancellationToken cancellationToken) => Task.FromResult(false);
 

@@ -63,10 +63,9 @@ internal sealed class AuthService(Uri url, HttpMessageInvoker client, HttpAuthOp
     {
         using var limit = new CancellationTokenSource(options.Timeout, Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(new DnsEndPoint(url.IdnHost, url.Port), either.Token);
+            using var socket = await Dialer.ConnectAsync(url.IdnHost, url.Port, either.Token);
             Restore(hasAnswered: false);
         }
         catch (SocketException exception)

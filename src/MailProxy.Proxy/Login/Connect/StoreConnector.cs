@@ -98,7 +98,7 @@ internal sealed class StoreConnector(
                 {
                     outcome = Failed<StoreConnection>(attempts, ProxyFailure.StoreTimeout, endpoint, $"no connection within {share.TotalSeconds:0.#} s");
                 }
-                catch (SocketException exception) when (IsOurs(exception.SocketErrorCode))
+                catch (SocketException exception) when (LocalTrouble.Caused(exception))
                 {
                     outcome = Failed<StoreConnection>(attempts, ProxyFailure.StoreUnreachable, endpoint, $"this node could not connect: {exception.Message}");
                     isItsFault = false;
@@ -186,10 +186,6 @@ internal sealed class StoreConnector(
 
     private static Outcome<T> Failed<T>(ConnectAttempts attempts, ProxyFailure failure, object address, string reason)
         where T : class => Outcome<T>.Failed(new FailureReport(failure, reason, null) { Store = attempts.Node.Id, Address = address.ToString() });
-
-    // These errors mean that this node has no free sockets or ports, and not that the store has a fault.
-    private static bool IsOurs(SocketError error) =>
-        error is SocketError.TooManyOpenSockets or SocketError.NoBufferSpaceAvailable or SocketError.AddressNotAvailable or SocketError.AccessDenied;
 
     private TlsClientSettings? UpgradeFor(StoreNode node, EndpointHealth endpoint) =>
         node.Tls == StoreTlsMode.StartTls ? tls.SettingsFor(node.Id, endpoint.Address) : null;

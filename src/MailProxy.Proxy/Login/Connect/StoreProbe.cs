@@ -15,27 +15,59 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
 
     public async Task<ProbeProblem?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
     {
-        var problem = new ProbeProblem("no address");
+        IReadOnlyList<EndPoint> addresses;
         try
         {
-            foreach (var endPoint in await StoreResolver.ResolveAsync(endpoint, cancellationToken))
+            addresses = await StoreResolver.ResolveAsync(endpoint, cancellationToken);
+        }
+        catch (Exception exception) when (exception is SocketException or OperationCanceledException)
+        {
+            return new(exception is SocketException ? exception.Message : $"the DNS has not answered for {endpoint.Address}") { IsLocal = true };
+        }
+
+        // All addresses are probed at once, so that a silent one does not use up the time of the others.
+        using var needless = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var contact = new Contact();
+        var probes = addresses.Select(address => ProbeAddressAsync(store, service, endpoint, address, contact, needless.Token)).ToList();
+        var works = false;
+        await foreach (var ended in Task.WhenEach(probes))
+        {
+            if (ended.IsCompletedSuccessfully && await ended is null)
             {
-                problem = await TryAsync(await ConnectAsync(store, endPoint, endpoint, cancellationToken), store, service, endpoint, cancellationToken);
-                if (problem is null)
-                {
-                    return null;
-                }
+                works = true;
+                await needless.CancelAsync();
             }
+        }
+
+        endpoint.IsCutOff = !contact.IsMade;
+        if (works)
+        {
+            return null;
+        }
+
+        // The weakest evidence counts: a refusal at one address does not make the failure at another definite.
+        var problems = await Task.WhenAll(probes);
+        return problems.OrderBy(problem => problem!.IsLocal).ThenBy(problem => problem!.IsDefinite).First();
+    }
+
+    private async Task<ProbeProblem?> ProbeAddressAsync(
+        StoreNode store, StoreService service, EndpointHealth endpoint, EndPoint address, Contact contact, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TryAsync(await ConnectAsync(store, address, contact, cancellationToken), store, service, endpoint, cancellationToken);
+        }
+        catch (Exception exception) when (LocalTrouble.Caused(exception))
+        {
+            return new($"this node could not connect: {exception.Message}") { IsLocal = true };
         }
         catch (Exception exception) when (exception is SocketException or IOException or ConnectionAbortedException)
         {
-            problem = new(exception.Message, IsRefused: exception is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
+            return new(exception.Message, IsRefused: exception is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
         }
-
-        return problem;
     }
 
-    private async Task<ConnectionContext> ConnectAsync(StoreNode store, EndPoint address, EndpointHealth endpoint, CancellationToken cancellationToken)
+    private async Task<ConnectionContext> ConnectAsync(StoreNode store, EndPoint address, Contact contact, CancellationToken cancellationToken)
     {
         var isCutOff = false;
         try
@@ -50,7 +82,10 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         }
         finally
         {
-            endpoint.IsCutOff = isCutOff;
+            if (!isCutOff)
+            {
+                contact.IsMade = true;
+            }
         }
     }
 
@@ -149,6 +184,12 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
 
         var login = new StoreLeg(leg.Node, Account.User, StoreLoginMethod.Password, null, Account.Password, null, 0, null, null, 1, hostName);
         return await StoreOpener.LogInAsync(wire, login, opened.Value, cancellationToken);
+    }
+
+    // Says whether a packet has come back from any address.
+    private sealed class Contact
+    {
+        public bool IsMade { get; set; }
     }
 }
 

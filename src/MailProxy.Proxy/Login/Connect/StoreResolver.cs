@@ -18,6 +18,11 @@ internal static class StoreResolver
             : AskAsync(endpoint, cancellationToken);
     }
 
+    /// <summary>True if the connection leads to an address that the store's name no longer has.</summary>
+    public static bool IsOutdated(StoreConnection connection) =>
+        connection.Endpoint.Literal is null && connection.Connection.RemoteEndPoint is IPEndPoint peer
+        && HostResolver.Shared.HasLost(connection.Endpoint.Address, peer.Address);
+
     private static async ValueTask<IReadOnlyList<EndPoint>> AskAsync(EndpointHealth endpoint, CancellationToken cancellationToken) =>
-        [.. (await Dns.GetHostAddressesAsync(endpoint.Address, cancellationToken)).Select(address => new IPEndPoint(address, endpoint.Port))];
+        [.. (await HostResolver.Shared.ResolveAsync(endpoint.Address, cancellationToken)).Select(address => new IPEndPoint(address, endpoint.Port))];
 }

@@ -23,6 +23,7 @@ internal static class ConsulHandler
             MaxConnectionsPerServer = MaxConnections,
             PooledConnectionLifetime = KeptConnections.GreatestAge,
             ConnectTimeout = TimeSpan.FromSeconds(5),
+            ConnectCallback = new ConsulDialer().ConnectAsync,
         };
         if (address.SocketPath is { } path)
         {

@@ -15,12 +15,12 @@ internal sealed class ConsulTlsFiles(ConsulAddress address, ConsulOptions option
     {
         if (options is { CaFile: "", CaPath: "", ClientCertificate: "" })
         {
-            return ConsulHandler.Create(address, options);
+            return RenewedHandler.Of(() => ConsulHandler.Create(address, options));
         }
 
         // The digest comes first, so that a change during the loading is noticed.
         var files = new ConsulTlsFiles(address, options, time);
-        return new RenewedHandler(ConsulHandler.Create(address, options), files.Renew);
+        return new RenewedHandler(ConsulHandler.Create(address, options), files.Renew, HostResolver.Shared);
     }
 
     private static string DigestOf(ConsulOptions options)
@@ -30,9 +30,9 @@ internal sealed class ConsulTlsFiles(ConsulAddress address, ConsulOptions option
         return TlsFileDigest.Of(files.Where(static file => file.Length > 0));
     }
 
-    private SocketsHttpHandler? Renew()
+    private SocketsHttpHandler? Renew(bool hasLostAddress)
     {
-        if (time.GetElapsedTime(_lookedAt) < LookEvery)
+        if (!hasLostAddress && time.GetElapsedTime(_lookedAt) < LookEvery)
         {
             return null;
         }
@@ -41,7 +41,7 @@ internal sealed class ConsulTlsFiles(ConsulAddress address, ConsulOptions option
         try
         {
             var digest = DigestOf(options);
-            var next = digest == _digest ? null : ConsulHandler.Create(address, options);
+            var next = digest == _digest && !hasLostAddress ? null : ConsulHandler.Create(address, options);
             _digest = digest;
             return next;
         }

@@ -21,6 +21,12 @@ internal sealed record StoreInstance(
     /// </summary>
     public ulong Term { get; init; }
 
+    /// <inheritdoc cref="Registration.StoreRegistrationOptions.IsExclusive"/>
+    public bool IsExclusive { get; init; }
+
+    /// <summary>The Consul index at which the instance was registered.</summary>
+    public ulong CreateIndex { get; init; }
+
     public string Elsewhere { get; init; } = "";
 
     public CheckResults Checks { get; init; } = CheckResults.None;

@@ -42,6 +42,8 @@ internal static class StoreInstanceReader
         return new StoreInstance(id, instance.Node.Node, address, ports, Tls(meta)!.Value, login, weight, isOut, detail, isSilent)
         {
             Term = ulong.TryParse(meta.GetValueOrDefault(StoreMeta.Term), NumberStyles.None, CultureInfo.InvariantCulture, out var term) ? term : 0,
+            IsExclusive = meta.GetValueOrDefault(StoreMeta.Exclusive) == "true",
+            CreateIndex = instance.Service.CreateIndex,
             Upkeep = StoreUpkeep.Read(meta, wrong => problems.Add($"store {id}: {wrong}")),
             Elsewhere = ElsewhereOf(id, meta, problems),
             Checks = checks,

@@ -7,13 +7,7 @@ internal static class StoreMerge
     /// settings.</param>
     public static StoreNode Of(IReadOnlyList<StoreInstance> instances, StoreHealth health, ISet<string> problems)
     {
-        if (instances.Any(instance => instance.Term > 0))
-        {
-            // The store is an active/standby pair, so only one node serves. If the previously active node crashed, its registration is still in Consul. A
-            // healthy node is preferred. Among equally healthy nodes, the one that became active last (the highest term) wins.
-            instances = [instances.OrderBy(instance => instance.IsOut).ThenByDescending(instance => instance.Term).First()];
-        }
-
+        instances = WithoutReplaced(instances);
         if (!instances.All(instance => instance.IsSilent))
         {
             // If a Consul agent does not answer, its machine may be gone and the store may run elsewhere. Such a machine is therefore not used. Exception: if
@@ -61,6 +55,22 @@ internal static class StoreMerge
             ProxyHeader = first.ProxyHeader,
             Elsewhere = first.Elsewhere,
         }.With(health, candidates);
+    }
+
+    /// <summary>Leaves out the registrations that a crashed reference store has left at other Consul agents.</summary>
+    public static IReadOnlyList<StoreInstance> WithoutReplaced(IReadOnlyList<StoreInstance> instances)
+    {
+        if (instances.Any(instance => instance.Term > 0))
+        {
+            // The store is an active/standby pair, so only one node serves. If the previously active node crashed, its registration is still in Consul. A
+            // healthy node is preferred. Among equally healthy nodes, the one that became active last (the highest term) wins.
+            return [instances.OrderBy(instance => instance.IsOut).ThenByDescending(instance => instance.Term).First()];
+        }
+
+        // The check of a crashed store passes until its TTL ends, so the newest of the healthy ones wins.
+        var current = instances.Where(instance => instance.IsExclusive)
+            .OrderBy(instance => instance.IsOut).ThenBy(instance => instance.IsSilent).ThenByDescending(instance => instance.CreateIndex).FirstOrDefault();
+        return [.. instances.Where(instance => !instance.IsExclusive || ReferenceEquals(instance, current))];
     }
 
     private static string DetailOf(List<StoreCandidate> candidates) => candidates.Count == 1

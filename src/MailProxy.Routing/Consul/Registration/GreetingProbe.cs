@@ -21,8 +21,7 @@ internal sealed class GreetingProbe(IReadOnlyCollection<IPEndPoint> own, TimeSpa
         limit.CancelAfter(patience ?? Patience);
         try
         {
-            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(host, port, limit.Token);
+            using var socket = await Dialer.ConnectAsync(host, port, limit.Token);
             if (IsOwn((IPEndPoint)socket.LocalEndPoint!, (IPEndPoint)socket.RemoteEndPoint!))
             {
                 return false;

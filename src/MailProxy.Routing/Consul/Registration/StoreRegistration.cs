@@ -97,6 +97,11 @@ public sealed class StoreRegistration : IAsyncDisposable
             meta[StoreMeta.Login] = login;
         }
 
+        if (options.IsExclusive)
+        {
+            meta[StoreMeta.Exclusive] = "true";
+        }
+
         if (options.Term > 0)
         {
             meta[StoreMeta.Term] = options.Term.ToString(CultureInfo.InvariantCulture);

@@ -26,6 +26,9 @@ public sealed record StoreRegistrationOptions
     /// </summary>
     public ulong Term { get; init; }
 
+    /// <summary>True if only one process serves this store at a time, so that its other registrations are left over.</summary>
+    public bool IsExclusive { get; init; }
+
     public StoreTlsMode Tls { get; init; } = StoreTlsMode.StartTls;
 
     /// <summary>The method with which proxies log in at the store, e.g. <c>external</c> or <c>master</c>. Null if each proxy's own setting decides.</summary>

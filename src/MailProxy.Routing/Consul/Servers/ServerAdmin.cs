@@ -27,7 +27,7 @@ public sealed class ServerAdmin
         {
             var pair = values.FirstOrDefault(value => value.Key == _keys.Table(group.Key));
             var table = pair is not null && PlaceTableFormat.TryRead(pair.Value, out var read, out _) ? read : null;
-            if (table is null && (group.Count() < 2 || group.Any(instance => instance.Term > 0)))
+            if (table is null && StoreMerge.WithoutReplaced([.. group]).Count < 2)
             {
                 continue;
             }

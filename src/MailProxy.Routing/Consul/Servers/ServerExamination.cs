@@ -16,7 +16,7 @@ internal sealed class ServerExamination(IServerProbe probe, LoadExchange exchang
     private static readonly TimeSpan AskAfter = TimeSpan.FromMilliseconds(200);
 
     private StoreCandidate? _server;
-    private bool _wasDead;
+    private SilenceDocument? _last;
     private bool _wasLate;
     private bool _hasOutlivedPort;
 
@@ -26,13 +26,22 @@ internal sealed class ServerExamination(IServerProbe probe, LoadExchange exchang
     /// <summary>True if the load explains every failure, so that this proxy must not agree with another's report.</summary>
     public bool IsExcused { get; private set; }
 
+    private bool WasDead => _last is { Fault: null };
+
     /// <summary>Returns what this proxy has to report, if anything, and whether another round must follow anyway.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public async Task<(SilenceDocument? Report, bool IsInDoubt)> RoundAsync(StoreNode store, StoreCandidate server, CancellationToken stop)
     {
         (_server, IsFull, IsExcused) = (server, false, false);
         var problem = await ProbeAsync(store, server, stop);
-        if (_wasDead && problem is { IsPressed: true })
+        if (problem is { IsLocal: true })
+        {
+            // The proxy has learnt nothing, so its last verdict stands.
+            IsExcused = true;
+            return (_last, true);
+        }
+
+        if (WasDead && problem is { IsPressed: true })
         {
             // Mail that queues for a dead server does not revive it.
             problem = problem with { IsAlive = false, IsPressed = false };
@@ -41,7 +50,7 @@ internal sealed class ServerExamination(IServerProbe probe, LoadExchange exchang
         var (report, isInDoubt) = problem is { IsDefinite: true }
             ? (await ReportDefiniteAsync(store, server, problem, stop), true)
             : await WeighAsync(store, server, problem, stop);
-        _wasDead = report is { Fault: null };
+        _last = report;
         _wasLate = problem is not null;
         return (report, isInDoubt);
     }
@@ -74,7 +83,7 @@ internal sealed class ServerExamination(IServerProbe probe, LoadExchange exchang
         }
 
         var problem = await probing;
-        if (problem is null || _wasDead || time.GetElapsedTime(began) >= Quick)
+        if (problem is null || WasDead || time.GetElapsedTime(began) >= Quick)
         {
             return problem;
         }
@@ -90,7 +99,7 @@ internal sealed class ServerExamination(IServerProbe probe, LoadExchange exchang
         await exchange.WithdrawAsync(stop);
 
         // The sign holds for later rounds, in which the proxies have ended the sessions that gave it.
-        _hasOutlivedPort = _hasOutlivedPort || (hasFence && !_wasDead && await probe.LivesAsync(store, server, problem.Service, stop));
+        _hasOutlivedPort = _hasOutlivedPort || (hasFence && !WasDead && await probe.LivesAsync(store, server, problem.Service, stop));
         var fault = _hasOutlivedPort ? new ServiceFault(problem.Service, Greets: false) : null;
         return Report(server, problem.Text) with { Fault = fault, IsDefinite = true };
     }

@@ -16,6 +16,13 @@ public sealed class ServerOptions
     public TimeSpan FenceTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
+    /// How long a server must go on failing before it loses its users, counted from its first failed probe. That probe waits 1.5 s
+    /// for a silent server. Raise this to ride out short cuts of a link, or restarts. Logins wait meanwhile.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:00", "00:10:00")]
+    public TimeSpan FailoverDelay { get; set; } = TimeSpan.Zero;
+
+    /// <summary>
     /// For a store with a standby: program that ends with exit code 0 if a server has all mail of the serving one. It may copy
     /// that mail first. It gets three arguments: the store, the server, and the serving server. Empty: an operator says so.
     /// </summary>

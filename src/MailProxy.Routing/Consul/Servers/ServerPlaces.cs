@@ -68,6 +68,7 @@ internal sealed class ServerPlaces : IAsyncDisposable
         _silence = new ServerSilence(consul, _keys, _book, _context.Router, node, probe, time, logger)
         {
             HasFence = options.Fence.Length > 0,
+            FailoverDelay = options.FailoverDelay,
             FoundFull = _coordinator.Excuses.NoteFull,
         };
         (_book.IsSilent, _book.WasSilent) = (_silence.IsSilent, _silence.WasSilent);

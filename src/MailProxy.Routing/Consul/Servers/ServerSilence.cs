@@ -20,6 +20,9 @@ internal sealed class ServerSilence(
 
     public bool HasFence { get; init; }
 
+    /// <inheritdoc cref="ServerOptions.FailoverDelay"/>
+    public TimeSpan FailoverDelay { get; init; }
+
     /// <summary>Gets the store and the server after each test that has found the server full.</summary>
     public Action<string, string>? FoundFull { get; init; }
 
@@ -60,10 +63,18 @@ internal sealed class ServerSilence(
             // An earlier process of this proxy may have left a report.
             var said = book.SilencesOf(store, server).GetValueOrDefault(node);
             var isSaidNow = false;
+            long? failingSince = null;
             while (true)
             {
                 var began = time.GetTimestamp();
                 var (report, isInDoubt) = await ExamineAsync(store, server, examination, stop);
+                failingSince = report is null ? null : failingSince ?? time.GetTimestamp();
+                var isEarly = failingSince is { } since && time.GetElapsedTime(since) < FailoverDelay;
+                if (isEarly && said is null && !book.IsGone(store, server))
+                {
+                    (report, isInDoubt) = (null, true);
+                }
+
                 NoteDeath(store, server, report is { Fault: null });
                 if (report is not null && (!isSaidNow || !report.SaysTheSameAs(said!)))
                 {

@@ -14,8 +14,7 @@ internal sealed class SmtpSender(PipeReader input, PipeWriter output, Cancellati
     {
         try
         {
-            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            await socket.ConnectAsync(options.RelayHost, options.RelayPort, stop);
+            using var socket = await Dialer.ConnectAsync(options.RelayHost, options.RelayPort, stop);
             await using var stream = new NetworkStream(socket);
             var own = ((IPEndPoint)socket.LocalEndPoint!).Address;
             var name = own.IsIPv4MappedToIPv6 || own.AddressFamily == AddressFamily.InterNetwork ? $"[{own.MapToIPv4()}]" : $"[IPv6:{own}]";
