@@ -64,7 +64,7 @@ public sealed class RoutingService : IRoutingSource
     /// <summary>True while this proxy cannot keep its session in Consul, so that it probably misses changes too.</summary>
     public bool HasLostConsul => _membership?.Problem is not null;
 
-    /// <summary>The reason why this proxy should get no users although it has routes: it alone reaches no store. Otherwise null.</summary>
+    /// <summary>The reason why this proxy should get no users although it has routes (see <see cref="StoreReach"/>). Otherwise null.</summary>
     public string? Isolation => Reach?.Unreadiness;
 
     /// <summary>When this proxy found that Consul has lost routes, which stay in use. Null if it has not.</summary>
@@ -177,6 +177,11 @@ public sealed class RoutingService : IRoutingSource
         _lastGood?.Seed();
         _places.Start();
         _membership?.Start();
+        if (_membership is not null && _consul is ConsulClient client)
+        {
+            _loop.Run(() => new LeaderWatch(client, _time).RunAsync(_loop.Token));
+        }
+
         _loop.Start(() => Task.WhenAll(
             WatchAsync(), Task.Run(() => _lastGood?.RunAsync(_loop.Token) ?? Task.CompletedTask), Reach?.RunAsync(_loop.Token) ?? Task.CompletedTask));
     }

@@ -87,6 +87,22 @@ internal sealed class StorePlacement
             : At(owner, place, reason, detail, pin);
     }
 
+    /// <summary>False if this proxy would send no user to this server, as to a standby.</summary>
+    public bool MayServe(string server)
+    {
+        if (_problem is not null || _table is null)
+        {
+            return _problem is null;
+        }
+
+        if (_table.Serving is { } serving)
+        {
+            return serving.Name == server;
+        }
+
+        return !_table.Servers.Any(known => known.Name == server && known.State == ServerState.Gone);
+    }
+
     private string? WhyAllWait(int place) => _table switch
     {
         null => PlaceView.Undecided,

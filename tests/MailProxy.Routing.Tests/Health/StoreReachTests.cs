@@ -88,14 +88,17 @@ public sealed class StoreReachTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_cut_off_proxy_is_ready_while_Consul_is_away()
+    public async Task Without_Consul_a_proxy_is_ready_only_if_it_reaches_a_store()
     {
-        var (cut, _) = await OneCutOffAsync();
+        var (cut, other) = (await StartAsync(), await StartAsync());
+        cut.Reaches = [];
         await _cluster.StopAgentAsync();
 
         await cut.Service.Reach!.TurnAsync(CancellationToken.None);
+        await other.Service.Reach!.TurnAsync(CancellationToken.None);
 
-        Assert.Null(cut.Service.Isolation);
+        Assert.Contains("neither Consul nor", cut.Service.Isolation, StringComparison.Ordinal);
+        Assert.Null(other.Service.Isolation);
         await _cluster.StartAgentAgainAsync();
     }
 

@@ -15,13 +15,44 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
         MaxResponseContentBufferSize = MaxAnswerBytes,
     };
 
+    // A query that is sent again waits at least this long, so that it can end without a change.
+    private static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1);
+
+    private CancellationTokenSource _restart = new();
+
     public string Address { get; } = address.ToString();
 
     /// <summary>Sends a read request, which may wait until the data changes.</summary>
     /// <param name="path">The path below <c>/v1/</c>, percent-encoded and without parameters.</param>
     /// <param name="flags">The parameters of this endpoint, e.g. <c>recurse</c>.</param>
     /// <param name="query">The required freshness of the data, and the longest time to wait for a change.</param>
-    public Task<ConsulReply> ReadAsync(string path, string flags, ConsulQuery query, CancellationToken cancellationToken)
+    public async Task<ConsulReply> ReadAsync(string path, string flags, ConsulQuery query, CancellationToken cancellationToken)
+    {
+        if (query.Index == 0 || query.Wait <= ShortestWait)
+        {
+            return await ReadOnceAsync(path, flags, query, cancellationToken);
+        }
+
+        var (began, wait) = (time.GetTimestamp(), query.Wait);
+        while (true)
+        {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(Volatile.Read(ref _restart).Token, cancellationToken);
+            try
+            {
+                return await ReadOnceAsync(path, flags, query with { Wait = wait }, either.Token);
+            }
+            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+            {
+                var left = query.Wait - time.GetElapsedTime(began);
+                wait = left > ShortestWait ? left : ShortestWait;
+            }
+        }
+    }
+
+    /// <summary>Sends the blocking queries that are under way again. Their callers notice nothing.</summary>
+    public Task RestartQueriesAsync() => Interlocked.Exchange(ref _restart, new()).CancelAsync();
+
+    private Task<ConsulReply> ReadOnceAsync(string path, string flags, ConsulQuery query, CancellationToken cancellationToken)
     {
         var parameters = new List<string>();
         if (flags.Length != 0)
@@ -55,7 +86,11 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
     public Task<ConsulReply> SendAsync(HttpMethod method, string path, string parameters, ReadOnlyMemory<byte>? body, CancellationToken cancellationToken) =>
         SendAsync(method, path, parameters, body, options.RequestTimeout, cancellationToken);
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _http.Dispose();
+        _restart.Dispose();
+    }
 
     private async Task<ConsulReply> SendAsync(
         HttpMethod method, string path, string parameters, ReadOnlyMemory<byte>? body, TimeSpan timeout, CancellationToken cancellationToken)

@@ -2,8 +2,9 @@ namespace MailProxy.Routing.Consul.Membership;
 
 /// <summary>
 /// Finds out whether this proxy alone reaches no store. Such a proxy puts a question into its key in Consul. The other proxies then test the stores, and answer
-/// in their own keys for as long as they reach one. Only an answer makes the proxy unready, and a proxy that answers is ready. So dead stores never make all
-/// proxies unready. Consul's checks could not promise this: a store may have none, and they lag.
+/// in their own keys for as long as they reach one. An answer makes the proxy unready, and a proxy that answers is ready. So dead stores alone never make
+/// all proxies unready. Consul's checks could not promise this: a store may have none, and they lag. A proxy that reaches neither a store nor Consul is most
+/// likely cut off, and is unready too. Only servers that have users count.
 /// </summary>
 /// <param name="isServing">Returns false if this proxy takes no users for another reason. It then answers no question.</param>
 internal sealed class StoreReach(
@@ -44,14 +45,24 @@ internal sealed class StoreReach(
     internal async Task TurnAsync(CancellationToken stop)
     {
         // The questions are read before the stores are tested, so that no answer is older than its question.
-        var others = await ReadOthersAsync(stop);
+        var read = await ReadOthersAsync(stop);
+        var others = read ?? [];
         string[] asked = isServing() ? [.. others.Select(other => other.Report.Question).OfType<string>()] : [];
         var mine = _report?.Question;
-        var reaches = mine is not null || asked.Length > 0 || health.Down.Count > 0 ? await ReachesAsync(stop) : null;
+        var isInDoubt = mine is not null || read is null || health.Down.Count > 0;
+        var reaches = isInDoubt || asked.Length > 0 ? await ReachesAsync(stop) : null;
         var question = reaches == false ? mine ?? Guid.NewGuid().ToString("N") : null;
         var answers = reaches == true ? asked : [];
         var witness = question is null ? null : others.Find(other => other.Report.Answers?.Contains(question) == true).Node;
-        Tell(witness is null ? null : $"this node reaches no store, but {PrintableText.Of(witness)} does: check this node's network and its certificates");
+        if (witness is not null)
+        {
+            Tell($"this node reaches no store, but {PrintableText.Of(witness)} does: check this node's network and its certificates");
+        }
+        else
+        {
+            Tell(reaches == false && read is null ? "this node reaches neither Consul nor a server that has users: check this node's network" : null);
+        }
+
         if (question != mine || !answers.SequenceEqual(_report?.Answers ?? []))
         {
             _report = question is null && answers.Length == 0 ? null : new ReachReport(question, answers);
@@ -72,7 +83,8 @@ internal sealed class StoreReach(
         _unreadiness = unreadiness;
     }
 
-    private async Task<List<(string Node, ReachReport Report)>> ReadOthersAsync(CancellationToken stop)
+    // Returns null if Consul does not answer.
+    private async Task<List<(string Node, ReachReport Report)>?> ReadOthersAsync(CancellationToken stop)
     {
         try
         {
@@ -87,26 +99,26 @@ internal sealed class StoreReach(
         }
         catch (ConsulException)
         {
-            // Nothing is known about the others, so this proxy stays ready. The watches of the routes log Consul's failure.
-            return [];
+            // The watches of the routes log Consul's failure.
+            return null;
         }
     }
 
     // Returns null if no store is in service. Usually one probe is enough: that of the address which worked last.
     private async Task<bool?> ReachesAsync(CancellationToken stop)
     {
+        var inService = router.Stores.Where(store => store.State != StoreState.Offline).ToList();
         var addresses = (
-            from store in router.Stores
-            where store.State != StoreState.Offline
+            from store in inService
             from candidate in store.Candidates
-            where !candidate.IsOut
+            where !candidate.IsOut && store.Placement?.MayServe(candidate.Server) != false
             from service in candidate.Ports.Keys
             let endpoint = candidate.For(service)!
             orderby endpoint.IsDown, endpoint != _reached, Random.Shared.Next()
             select (store, service, endpoint)).Take(Sample).ToList();
         if (addresses.Count == 0)
         {
-            return null;
+            return inService.Exists(store => store.Placement is not null) ? false : null;
         }
 
         _reached = await TestAsync(addresses[0]) ?? (await Task.WhenAll(addresses.Skip(1).Select(TestAsync))).FirstOrDefault(found => found is not null);
