@@ -7,4 +7,7 @@ public sealed record MoveParticipation(string NodeId, string Version, string? Ad
 {
     /// <summary>Tells whether the proxy reads the users from a copy on its own machine. Null if it never does.</summary>
     public Func<bool>? HasOwnUsers { get; init; }
+
+    /// <summary>Returns false for a node without listeners for users. Once it has returned true, it must do so for ever.</summary>
+    public Func<bool> ServesUsers { get; init; } = () => true;
 }

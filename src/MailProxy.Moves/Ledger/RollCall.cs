@@ -81,5 +81,6 @@ internal sealed class RollCall(RetryingConsul consul)
     }
 
     public static string Explain(IReadOnlyList<string> absent) =>
-        $"these proxies do not follow the routes in Consul: {string.Join(", ", absent)}. Look at their /readyz?verbose, then repeat the command. The user was not put on hold";
+        $"these proxies do not follow the routes in Consul: {string.Join(", ", absent)}. Look at their /readyz?verbose, then repeat the command. "
+        + $"{ServingProxies.IfSwitchedOff}. The user was not put on hold";
 }

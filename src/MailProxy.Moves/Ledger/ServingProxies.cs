@@ -1,42 +1,22 @@
-using MailProxy.Routing.Consul.Registration;
-
 namespace MailProxy.Moves.Ledger;
 
 /// <summary>Lists the proxies that serve users, and the routes that each of them reports in <c>mailproxy/proxies/NODE</c>.</summary>
 internal sealed class ServingProxies(RetryingConsul consul)
 {
+    public const string IfSwitchedOff = "If one is switched off for good, run: mailproxy proxies forget NODE";
+
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Returns each proxy's report, by the name of the proxy's node. The report is null if the proxy's key is missing or not valid.</summary>
+    /// <summary>Returns each proxy's report, by the name of the proxy's node. The report is null if the proxy is silent, or its key is not valid.</summary>
     /// <param name="withFailing">True to list registered proxies even if their check fails, unless an operator has forgotten them.</param>
     public async Task<IReadOnlyDictionary<string, ProxyDocument?>> ListAsync(CancellationToken cancellationToken, bool withFailing = false)
     {
-        // Keys that no Consul session holds are ignored, because they do not belong to running proxies.
-        var nodes = await consul.ListAsync(consul.Keys.Proxies, cancellationToken);
-        var serving = nodes.Where(pair => pair.Session is not null)
-            .ToDictionary(pair => pair.Key[consul.Keys.Proxies.Length..], LiveProxies.Read, StringComparer.Ordinal);
-
-        // A proxy has no key in mailproxy/proxies/ if its version is old, or if its Consul token may not write that key. Such a proxy is found by its service
-        // in Consul.
-        var services = await consul.RunAsync(
-            () => consul.Client.Health.ServiceAsync(ProxyRegistration.ServiceName, default, cancellationToken), cancellationToken);
-        var known = ProxyRoster.KnownIn(nodes, consul.Keys);
-        foreach (var instance in services.Value)
+        var roster = await consul.RunAsync(() => Roster.ReadAsync(consul.Client, consul.Keys, cancellationToken), cancellationToken);
+        var serving = roster.Entries.Where(entry => entry.IsRunning || entry.ServesUsers)
+            .ToDictionary(entry => entry.Node, entry => entry.IsRunning ? entry.Document : null, StringComparer.Ordinal);
+        foreach (var node in withFailing ? roster.Registered.Keys.Except(roster.Forgotten) : [])
         {
-            var isPassing = instance.Checks.All(check => check.Status != HealthStatus.Critical);
-            var isForgotten = known.GetValueOrDefault(instance.Service.Id)?.IsForgotten == true;
-            if (isPassing || (withFailing && !isForgotten))
-            {
-                serving.TryAdd(instance.Service.Id, null);
-            }
-        }
-
-        // A proxy may be frozen or cut off from Consul, and still have users' sessions open at a store that has several servers. So a proxy counts as serving
-        // until its key in mailproxy/members/ is deleted, for example by 'mailproxy proxies forget'.
-        var members = await consul.RunAsync(() => consul.Client.Kv.KeysAsync(consul.Keys.Members, default, cancellationToken), cancellationToken);
-        foreach (var member in members.Value)
-        {
-            serving.TryAdd(member[consul.Keys.Members.Length..], null);
+            serving.TryAdd(node, null);
         }
 
         return serving;
@@ -67,7 +47,7 @@ internal sealed class ServingProxies(RetryingConsul consul)
             if (consul.Time.GetElapsedTime(started) >= patience)
             {
                 throw new MoveException(
-                    $"After {patience.TotalSeconds:0} s these proxies do not report that they use the new routes: {string.Join(", ", behind)}. Look at their /readyz?verbose (older versions do not report it), then repeat the command.");
+                    $"After {patience.TotalSeconds:0} s these proxies do not report that they use the new routes: {string.Join(", ", behind)}. Look at their /readyz?verbose (older versions do not report it), then repeat the command. {IfSwitchedOff}");
             }
 
             await Task.Delay(Look, consul.Time, cancellationToken);

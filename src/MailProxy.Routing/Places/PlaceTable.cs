@@ -36,6 +36,9 @@ public sealed class PlaceTable
     /// <summary>The server that has all users, or null if the store has no standby.</summary>
     public PlaceServer? Serving => Spread == ServerSpread.Standby ? Servers[_owners[0]] : null;
 
+    /// <summary>True if one server has all places.</summary>
+    public bool AreAllOnOne => Counts().Contains(Count);
+
     /// <summary>True if some users have to wait, because their place is moving, or because a server is leaving, returning or closing.</summary>
     public bool IsChanging => NextSpread is not null || !_owners.AsSpan().SequenceEqual(_next)
         || Servers.Any(server => server.State is not (ServerState.Up or ServerState.Gone));

@@ -25,6 +25,7 @@ internal sealed class ProxyHost : INode
     private readonly AdminServer? _admin;
     private readonly AdminExtension? _commands;
     private ProxyRegistration? _registration;
+    private bool _hasServedUsers;
 
     private ProxyHost(NodeParts parts, ProxyConfig config, ConfigSource<ProxyConfig>? source, ILoggerFactory loggers, TimeProvider time)
     {
@@ -205,7 +206,13 @@ internal sealed class ProxyHost : INode
         if (_core.Routing is RoutingService consul)
         {
             var url = _admin is null ? null : ProxyAddresses.AdminUrl(_config.Admin, _admin.EndPoint, _config.Node);
-            var participation = new MoveParticipation(_config.Node.Name, ProgramVersion.Text, url) { HasOwnUsers = () => Running.Directory.HasLocalCopy() };
+            var participation = new MoveParticipation(_config.Node.Name, ProgramVersion.Text, url)
+            {
+                HasOwnUsers = () => Running.Directory.HasLocalCopy(),
+
+                // A reload may add listeners, and sessions outlast a listener that it removes.
+                ServesUsers = () => _hasServedUsers |= Running.Listeners.Count > 0 || Running.Http.Listen is not null,
+            };
             consul.TakePart(participation, _core.Proxy.Presence);
             consul.CompareReach(_config.Node.Name, _core.Proxy.Health, () => _state.IsServing, _core.Time);
             consul.Pins.BeforeRemoval(pins => StaleHomes.Forget(pins, consul, _core.Directory, _core.Proxy.Settings.Stores));

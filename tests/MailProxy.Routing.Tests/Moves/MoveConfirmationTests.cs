@@ -67,6 +67,23 @@ public sealed class MoveConfirmationTests
     }
 
     [Fact]
+    public async Task A_proxy_without_its_agent_is_waited_for_until_it_is_forgotten_unless_it_serves_nobody()
+    {
+        await using var moves = await MoveCluster.StartAsync();
+        await moves.NodeAsync("proxy-1");
+        await moves.Cluster.PutAsync("mailproxy/proxies/.known/proxy-2", "{}");
+        await moves.Cluster.PutAsync("mailproxy/proxies/.known/operations-1", """{"servesNobody":true}""");
+        await using var handle = await moves.Ledger.BeginAsync(MoveCluster.NewMove(), CancellationToken.None);
+        await handle.WriteAsync(handle.Move with { Step = MoveStep.Confirming }, CancellationToken.None);
+        await MoveCluster.WaitForUnconfirmedAsync(handle, "proxy-2");
+
+        using var admin = new Consul.Membership.ClusterAdmin(moves.Cluster.Options, TimeProvider.System);
+        await admin.Proxies.ForgetAsync("proxy-2", CancellationToken.None);
+
+        await MoveCluster.WaitForUnconfirmedAsync(handle);
+    }
+
+    [Fact]
     public async Task A_proxy_that_crashed_takes_over_its_key_at_the_next_start()
     {
         await using var moves = await MoveCluster.StartAsync();

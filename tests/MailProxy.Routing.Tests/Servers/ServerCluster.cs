@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MailProxy.Routing.Consul.Client.Model;
+using MailProxy.Routing.Consul.Membership;
 using MailProxy.Routing.Consul.Servers;
 using MailProxy.Routing.Consul.Snapshot;
 using MailProxy.Routing.Health;
@@ -23,12 +24,31 @@ internal sealed class ServerCluster : IAsyncDisposable
 
     public ScriptedServerProbe Probe { get; } = new();
 
+    public ClusterAdmin Admin => field ??= new(Cluster.Options, TimeProvider.System);
+
     /// <param name="servers">The numbers of the servers. The default is 1 and 2.</param>
     public static async Task<ServerCluster> StartAsync(params int[] servers)
     {
         var cluster = new ServerCluster(await RunningCluster.StartAsync());
         await cluster.RegisterAsync(servers is [] ? [1, 2] : servers);
         return cluster;
+    }
+
+    /// <summary>Starts proxy-1, and the server mail-1 with the standby mail-2, which has caught up.</summary>
+    public static async Task<(ServerCluster Cluster, RoutingService Proxy)> StartWithStandbyAsync()
+    {
+        var cluster = new ServerCluster(await RunningCluster.StartAsync());
+        foreach (var (number, role) in new[] { (1, "serving"), (2, "standby") })
+        {
+            var service = new { ID = Store, Service = "mail-store", Meta = new { imap = "143", spread = "standby", role } };
+            var body = new { Node = $"mail-{number}", Address = $"10.0.0.{number}", Service = service };
+            await cluster.TellCatalogAsync("register", JsonSerializer.Serialize(body));
+        }
+
+        var proxy = await cluster.ProxyAsync("proxy-1");
+        await cluster.TableAsync(table => table.Servers.Count == 2);
+        await cluster.Admin.Servers.SetCaughtUpAsync(Store, "mail-2", CancellationToken.None);
+        return (cluster, proxy);
     }
 
     public async Task RegisterAsync(params int[] servers)
@@ -90,6 +110,7 @@ internal sealed class ServerCluster : IAsyncDisposable
             await proxy.DisposeAsync();
         }
 
+        Admin.Dispose();
         await Cluster.DisposeAsync();
     }
 

@@ -25,6 +25,9 @@ internal sealed record ProxyDocument
     /// </summary>
     public int? SlotCount { get; init; }
 
+    /// <summary>True for a node without listeners for users, such as an operations node. Otherwise null.</summary>
+    public bool? ServesNobody { get; init; }
+
     /// <summary>In <c>.known/NODE</c>: true if an operator has said that the proxy is switched off. Otherwise null.</summary>
     public bool? IsForgotten { get; init; }
 

@@ -34,7 +34,8 @@ internal sealed class ProxyMembership(
     private ReachReport? _toldReach;
     private (string? Session, bool HasOwnUsers) _toldCopy;
     private long _written;
-    private (string? Session, long At) _toldKnown;
+    private bool _toldServes;
+    private (string? Session, bool Serves, long At) _toldKnown;
     private bool _mayBeKnown;
 
     /// <summary>Completes when the proxy is listed in Consul. Also completes if Consul refuses that, because the token lacks the permission.</summary>
@@ -91,7 +92,8 @@ internal sealed class ProxyMembership(
             var left = pause - time.GetElapsedTime(began);
             await Task.Delay(left < TimeSpan.Zero ? TimeSpan.Zero : left < TellPause ? left : TellPause, time, _loop.Token);
         }
-        while (time.GetElapsedTime(began) < pause && (Problem is not null || (_told, _toldReach) == (applied(), Reach?.Report)));
+        while (time.GetElapsedTime(began) < pause
+            && (Problem is not null || (_told, _toldReach, _toldServes) == (applied(), Reach?.Report, options.ServesUsers())));
     }
 
     // Renews the session, or writes the proxy's key. Returns the time to wait before the next call.
@@ -105,8 +107,9 @@ internal sealed class ProxyMembership(
                 _session = null;
             }
 
-            var (routes, reach) = (applied(), Reach?.Report);
-            if (_session is not null && (_told, _toldReach) == (routes, reach) && Problem is null && time.GetElapsedTime(_written) < RewriteEvery)
+            var (routes, reach, serves) = (applied(), Reach?.Report, options.ServesUsers());
+            var isTold = (_told, _toldReach, _toldServes) == (routes, reach, serves);
+            if (_session is not null && isTold && Problem is null && time.GetElapsedTime(_written) < RewriteEvery)
             {
                 return Ttl / 3;
             }
@@ -121,6 +124,7 @@ internal sealed class ProxyMembership(
                     Slots = routes.Slots,
                     SlotCount = routes.SlotCount,
                     Reach = reach,
+                    ServesNobody = serves ? null : true,
                     Admin = options.Admin
                 }, RoutingJson.Default.ProxyDocument);
             if (!await consul.Kv.AcquireAsync(keys.Proxy(options.NodeId), value, _session, _loop.Token))
@@ -129,8 +133,8 @@ internal sealed class ProxyMembership(
             }
 
             await TellCopyAsync();
-            await JoinRosterAsync();
-            (_told, _toldReach, _written) = (routes, reach, time.GetTimestamp());
+            await JoinRosterAsync(serves);
+            (_told, _toldReach, _toldServes, _written) = (routes, reach, serves, time.GetTimestamp());
             Volatile.Write(ref _problem, null);
             _listed.TrySetResult();
             return Ttl / 3;
@@ -141,19 +145,19 @@ internal sealed class ProxyMembership(
         }
     }
 
-    // This key outlasts the session, so that commands still know a proxy that has lost Consul (see ProxyRoster).
-    private async Task JoinRosterAsync()
+    // This key outlasts the session, so that commands still know a proxy that has lost Consul (see Roster).
+    private async Task JoinRosterAsync(bool serves)
     {
-        if (_toldKnown.Session == _session && time.GetElapsedTime(_toldKnown.At) < RewriteEvery)
+        if (_toldKnown.Session == _session && _toldKnown.Serves == serves && time.GetElapsedTime(_toldKnown.At) < RewriteEvery)
         {
             return;
         }
 
-        var document = new ProxyDocument { Version = options.Version, Started = _started, Admin = options.Admin };
+        var document = new ProxyDocument { Version = options.Version, Started = _started, Admin = options.Admin, ServesNobody = serves ? null : true };
         _mayBeKnown = true;
         await consul.Kv.PutAsync(
             keys.Known + options.NodeId, JsonSerializer.SerializeToUtf8Bytes(document, RoutingJson.Default.ProxyDocument), _loop.Token);
-        _toldKnown = (_session, time.GetTimestamp());
+        _toldKnown = (_session, serves, time.GetTimestamp());
     }
 
     private async Task LeaveRosterAsync(CancellationToken limit)

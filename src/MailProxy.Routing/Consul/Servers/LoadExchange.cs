@@ -43,7 +43,7 @@ internal sealed class LoadExchange(
         if (HasAsked || book.LoadsOf(store, server).Count > 0)
         {
             var proxies = (await consul.Kv.ListAsync(keys.Proxies, default, stop)).Value;
-            _running = [.. proxies.Where(pair => pair.Session is not null).Select(pair => pair.Key[keys.Proxies.Length..])];
+            _running = [.. Membership.Roster.RunningIn(keys, proxies).Keys];
             _running.Remove(node);
         }
 

@@ -1,3 +1,4 @@
+using MailProxy.Routing.Consul.Membership;
 using MailProxy.Routing.Places;
 
 namespace MailProxy.Routing.Consul.Servers;
@@ -133,12 +134,14 @@ internal sealed class PlaceCoordinator(
     private async Task<TimeSpan?> DecideAsync(StoreNode store, KnownTable? known, PlaceScene scene, CancellationToken cancellationToken)
     {
         var members = await consul.Kv.ListAsync(keys.Members, new ConsulQuery(Consistent: true), cancellationToken);
-        var live = await LiveAsync(cancellationToken);
-        var said = members.Value.ToDictionary(pair => pair.Key[keys.Members.Length..], MemberDocument.Read, StringComparer.Ordinal);
-        scene = scene with { Members = said.ToDictionary(one => one.Key, one => one.Value.Epochs?.GetValueOrDefault(store.Id) ?? 0) };
-        scene = WithMajority(scene, store.Id, live);
-        var missing = live.Except(scene.Members.Keys).Order(StringComparer.Ordinal).ToList();
-        var older = missing.Concat(said.Where(one => !one.Value.KnowsSpreads).Select(one => one.Key)).ToList();
+        var roster = await Roster.ReadAsync(consul, keys, members.Value, cancellationToken);
+        var epochs = roster.EpochsOf(store.Id, areAllOnOne: PlaceView.IsOneServer(store) && known?.Table.AreAllOnOne == true);
+
+        // Nodes that serve nobody can change the table even if no proxy runs.
+        epochs.TryAdd(member.Node, member.Confirmed(store.Id));
+        scene = WithMajority(scene with { Members = epochs }, store.Id, roster.Running);
+        var missing = roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node).ToList();
+        var older = missing.Concat(roster.Entries.Where(entry => entry.Member is { KnowsSpreads: false }).Select(entry => entry.Node)).ToList();
         scene = scene with { HasOlderProxies = older.Count > 0 };
 
         // A first table that leaves all users on one server agrees with the proxies that know only this server.
@@ -152,12 +155,6 @@ internal sealed class PlaceCoordinator(
             }
 
             return null;
-        }
-
-        // A proxy that started while the store had one server announces itself only when it sees the second. Until then it sends everybody to the first.
-        if (PlaceView.IsOneServer(store) && known?.Table.Counts().Contains(known.Table.Count) == true)
-        {
-            scene = scene with { Members = scene.Members.Concat(missing.Select(node => KeyValuePair.Create(node, 0L))).ToDictionary(StringComparer.Ordinal) };
         }
 
         _missing = known is not null && known.Table.Spread != store.Spread && older.Count > 0
@@ -195,8 +192,7 @@ internal sealed class PlaceCoordinator(
     }
 
     private async Task<HashSet<string>> LiveAsync(CancellationToken cancellationToken) =>
-        (await consul.Kv.ListAsync(keys.Proxies, default, cancellationToken)).Value
-            .Where(pair => pair.Session is not null).Select(pair => pair.Key[keys.Proxies.Length..]).ToHashSet(StringComparer.Ordinal);
+        [.. Roster.RunningIn(keys, (await consul.Kv.ListAsync(keys.Proxies, default, cancellationToken)).Value).Keys];
 
     private static List<StoppedTakeover> StoppedIn(PlaceScene scene, string store) => scene.Table is not { } table ? [] :
     [
@@ -242,7 +238,7 @@ internal sealed class PlaceCoordinator(
         };
     }
 
-    private PlaceScene WithMajority(PlaceScene scene, string store, HashSet<string> live) =>
+    private PlaceScene WithMajority(PlaceScene scene, string store, IReadOnlySet<string> live) =>
         WithSilences(scene, store, live.Contains, least: (live.Count / 2) + 1);
 
     // A server is silent if enough of the proxies that count cannot log in there. The newest of their reports says what is wrong.

@@ -1,3 +1,4 @@
+using MailProxy.Routing.Consul.Membership;
 using MailProxy.Routing.Places;
 
 namespace MailProxy.Routing.Consul.Servers;
@@ -17,9 +18,7 @@ public sealed class ServerAdmin
     {
         var instances = (await _consul.Health.ServiceAsync(_service, default, cancellationToken)).Value;
         var values = (await _consul.Kv.ListAsync(_keys.Places, default, cancellationToken)).Value;
-        var members = await EpochsAsync(cancellationToken);
-        var live = (await _consul.Kv.ListAsync(_keys.Proxies, default, cancellationToken)).Value
-            .Where(pair => pair.Session is not null).Select(pair => pair.Key[_keys.Proxies.Length..]).Order(StringComparer.Ordinal).ToList();
+        var roster = await Roster.ReadAsync(_consul, _keys, cancellationToken);
         var problems = new HashSet<string>();
         var listings = new SortedDictionary<string, ServerListing>(StringComparer.Ordinal);
         foreach (var group in instances.Select(instance => StoreInstanceReader.Read(instance, null, problems)).OfType<StoreInstance>()
@@ -32,15 +31,16 @@ public sealed class ServerAdmin
                 continue;
             }
 
+            var hasSeveral = group.Count() > 1 || group.Any(instance => instance.Spread != ServerSpread.One);
+            var epochs = roster.EpochsOf(group.Key, areAllOnOne: hasSeveral && table?.AreAllOnOne == true);
+            List<string> unconfirmed = [.. epochs.Where(one => one.Value < (table?.Epoch ?? 0)).Select(one => one.Key).Order(StringComparer.Ordinal)];
             listings[group.Key] = new ServerListing(
                 group.Key, group.First().IsSpreadFree, table?.Epoch, [.. Servers(table, [.. group])],
-                [.. live.Where(node => !members.ContainsKey(node))],
-                [.. members.Where(member => member.Value.GetValueOrDefault(group.Key) < (table?.Epoch ?? 0)).Select(member => member.Key)
-                    .Order(StringComparer.Ordinal)])
+                [.. roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node)], unconfirmed)
             {
-                Lost = [.. members.Keys.Except(live).Order(StringComparer.Ordinal)],
+                Lost = [.. epochs.Keys.Except(roster.Running).Order(StringComparer.Ordinal)],
                 Spread = table?.Spread ?? group.Max(instance => instance.Spread),
-                IsOutdated = members.Values.Any(epochs => epochs.GetValueOrDefault(group.Key) > (table?.Epoch ?? 0)),
+                IsOutdated = roster.Entries.Any(entry => entry.EpochOf(group.Key) > (table?.Epoch ?? 0)),
             };
         }
 
@@ -114,9 +114,8 @@ public sealed class ServerAdmin
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public async Task<IReadOnlyDictionary<string, bool>> MembersAsync(CancellationToken cancellationToken)
     {
-        var live = (await _consul.Kv.ListAsync(_keys.Proxies, default, cancellationToken)).Value
-            .Where(pair => pair.Session is not null).Select(pair => pair.Key[_keys.Proxies.Length..]).ToHashSet(StringComparer.Ordinal);
-        return (await EpochsAsync(cancellationToken)).ToDictionary(member => member.Key, member => live.Contains(member.Key), StringComparer.Ordinal);
+        var members = (await Roster.ReadAsync(_consul, _keys, cancellationToken)).Entries.Where(entry => entry.Member is not null);
+        return members.ToDictionary(entry => entry.Node, entry => entry.IsRunning, StringComparer.Ordinal);
     }
 
     /// <summary>Lists the proxies with their own copy of the users, for which pins wait. The value is true if the proxy is running.</summary>
@@ -124,9 +123,9 @@ public sealed class ServerAdmin
     public async Task<IReadOnlyDictionary<string, bool>> CopiesAsync(CancellationToken cancellationToken)
     {
         var pairs = (await _consul.Kv.ListAsync(_keys.Proxies, default, cancellationToken)).Value;
-        var live = pairs.Where(pair => pair.Session is not null).Select(pair => pair.Key[_keys.Proxies.Length..]).ToHashSet(StringComparer.Ordinal);
+        var running = Roster.RunningIn(_keys, pairs);
         return pairs.Where(pair => pair.Key.StartsWith(_keys.Copies, StringComparison.Ordinal)).Select(pair => pair.Key[_keys.Copies.Length..])
-            .ToDictionary(node => node, live.Contains, StringComparer.Ordinal);
+            .ToDictionary(node => node, running.ContainsKey, StringComparer.Ordinal);
     }
 
     /// <summary>Lets pins be removed without this proxy's answer, until it runs again.</summary>
@@ -139,12 +138,6 @@ public sealed class ServerAdmin
     /// </summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public Task ForgetAsync(string node, CancellationToken cancellationToken) => _consul.Kv.DeleteAsync(_keys.Member(node), cancellationToken);
-
-    private async Task<Dictionary<string, IReadOnlyDictionary<string, long>>> EpochsAsync(CancellationToken cancellationToken) =>
-        (await _consul.Kv.ListAsync(_keys.Members, new ConsulQuery(Consistent: true), cancellationToken)).Value
-            .ToDictionary(pair => pair.Key[_keys.Members.Length..], EpochsOf, StringComparer.Ordinal);
-
-    private static IReadOnlyDictionary<string, long> EpochsOf(KvPair pair) => MemberDocument.Read(pair).Epochs ?? new Dictionary<string, long>();
 
     private static PlaceServer WithoutRest(PlaceServer server) =>
         server.Rest is { Minutes: > 0 } ? server with { Rest = new ServerRest(server.Since, 0) } : server;

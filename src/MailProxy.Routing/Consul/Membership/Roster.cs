@@ -1,0 +1,80 @@
+using MailProxy.Routing.Consul.Registration;
+using MailProxy.Routing.Consul.Servers;
+
+namespace MailProxy.Routing.Consul.Membership;
+
+/// <summary>
+/// Says which proxies may still serve users, for moves, failovers, locks and <c>status</c>. A proxy that has lost Consul goes on
+/// serving, so silence is no consent: it counts until it has stopped in order, or until an operator forgets it.
+/// </summary>
+internal sealed class Roster
+{
+    /// <param name="proxies">The keys below <c>mailproxy/proxies/</c>.</param>
+    /// <param name="services">The instances of the proxies' service.</param>
+    /// <param name="members">The keys below <c>mailproxy/members/</c>.</param>
+    public Roster(ConsulKeys keys, IReadOnlyList<KvPair> proxies, IReadOnlyList<ServiceHealth> services, IReadOnlyList<KvPair> members)
+    {
+        var reports = RunningIn(keys, proxies);
+        var known = proxies.Where(pair => pair.Key.Length > keys.Known.Length && pair.Key.StartsWith(keys.Known, StringComparison.Ordinal))
+            .ToDictionary(pair => pair.Key[keys.Known.Length..], LiveProxies.Read, StringComparer.Ordinal);
+        var memberKeys = members.ToDictionary(pair => pair.Key[keys.Members.Length..], MemberDocument.Read, StringComparer.Ordinal);
+        Running = reports.Keys.ToHashSet(StringComparer.Ordinal);
+        Forgotten = known.Where(one => one.Value?.IsForgotten == true).Select(one => one.Key).ToHashSet(StringComparer.Ordinal);
+        Registered = services.GroupBy(instance => instance.Service.Id).ToDictionary(
+            same => same.Key, same => same.Any(instance => instance.Checks.All(check => check.Status != HealthStatus.Critical)));
+
+        // Proxies up to commit e2ebe377 write no lasting key, but Consul's check shows that they serve.
+        var passing = Registered.Where(service => service.Value).Select(service => service.Key);
+        var nodes = known.Keys.Union(passing).Except(Forgotten).Union(Running).Union(memberKeys.Keys);
+        Entries =
+        [
+            .. nodes.Order(StringComparer.Ordinal).Select(node => new RosterEntry(
+                node, Running.Contains(node), reports.GetValueOrDefault(node) ?? known.GetValueOrDefault(node), memberKeys.GetValueOrDefault(node))),
+        ];
+    }
+
+    /// <summary>In the order of their names.</summary>
+    public IReadOnlyList<RosterEntry> Entries { get; }
+
+    /// <summary>The nodes that have a session in Consul.</summary>
+    public IReadOnlySet<string> Running { get; }
+
+    /// <summary>The proxies that Consul has as a service. The value is true if the checks pass.</summary>
+    public IReadOnlyDictionary<string, bool> Registered { get; }
+
+    /// <summary>The proxies whose service no longer counts.</summary>
+    public IReadOnlySet<string> Forgotten { get; }
+
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    public static async Task<Roster> ReadAsync(IConsulClient consul, ConsulKeys keys, CancellationToken stop) =>
+        await ReadAsync(consul, keys, (await consul.Kv.ListAsync(keys.Members, new ConsulQuery(Consistent: true), stop)).Value, stop);
+
+    /// <summary>For a caller that has just read the members.</summary>
+    public static async Task<Roster> ReadAsync(IConsulClient consul, ConsulKeys keys, IReadOnlyList<KvPair> members, CancellationToken stop)
+    {
+        var proxies = await consul.Kv.ListAsync(keys.Proxies, default, stop);
+        var services = await consul.Health.ServiceAsync(ProxyRegistration.ServiceName, default, stop);
+        return new(keys, proxies.Value, services.Value, members);
+    }
+
+    /// <summary>Returns the reports of the running nodes. A key without a session came from a backup, or was written by hand.</summary>
+    public static Dictionary<string, ProxyDocument?> RunningIn(ConsulKeys keys, IEnumerable<KvPair> proxies) => proxies
+        .Where(pair => pair.Session is not null).ToDictionary(pair => pair.Key[keys.Proxies.Length..], LiveProxies.Read, StringComparer.Ordinal);
+
+    /// <summary>Returns the proxies that must confirm a change of a store's servers, each with the epoch that it has confirmed.</summary>
+    /// <param name="areAllOnOne">
+    /// True if one server has all users. A proxy that has only ever seen this server is no member, and sends everybody there.
+    /// </param>
+    public Dictionary<string, long> EpochsOf(string store, bool areAllOnOne) => Entries
+        .Where(entry => entry.ServesUsers && (entry.Member is not null || areAllOnOne))
+        .ToDictionary(entry => entry.Node, entry => entry.EpochOf(store), StringComparer.Ordinal);
+}
+
+/// <param name="Document">The node's report while it runs, and otherwise its lasting entry. Null if there is none that can be read.</param>
+/// <param name="Member">Null unless the node takes part in stores with several servers.</param>
+internal sealed record RosterEntry(string Node, bool IsRunning, ProxyDocument? Document, MemberDocument? Member)
+{
+    public bool ServesUsers => Document?.ServesNobody != true;
+
+    public long EpochOf(string store) => Member?.Epochs?.GetValueOrDefault(store) ?? 0;
+}
