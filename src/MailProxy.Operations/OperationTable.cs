@@ -217,7 +217,7 @@ internal static class OperationTable
             new ApiRoute("POST", "/servers/{store}/{server}/online", "Give users to a server again.")) with { Json = OperationJson.Line },
         Operation.Of<SwitchServerRequest, ServerStateAnswer>(
             "servers switch", "Give all users of a store to its standby, or back. If this command is interrupted, the proxies go on.", Effect.Changes,
-            StandbyOperations.SwitchAsync,
+            ServerSwitch.RunAsync,
             new ApiRoute("POST", "/servers/{store}/{server}/switch", "Give all users of a store to this server.", "force")) with { Json = OperationJson.Line },
         Operation.Of<ServerCaughtUpRequest, ServerStateAnswer>(
             "servers caught-up", "Say that a server's copy has all mail, so that it may take over.", Effect.Changes, StandbyOperations.SetCaughtUpAsync,

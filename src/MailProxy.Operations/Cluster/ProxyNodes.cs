@@ -1,4 +1,5 @@
 using MailProxy.Moves.Ledger;
+using MailProxy.Routing.Places;
 
 namespace MailProxy.Operations.Cluster;
 
@@ -97,6 +98,20 @@ internal sealed class ProxyNodes : IDisposable
         }
         catch (Exception exception) when (exception is ConsulException or MoveException
             || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Finds a failover that waits for proxies. Returns null if the store has none, or if Consul does not answer.</summary>
+    public async Task<StoppedTakeover?> FindFailoverAsync(string store, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var listings = Servers is null ? [] : await Servers.ListAsync(cancellationToken);
+            return listings.Where(listing => listing.Store == store).SelectMany(listing => listing.Waits).FirstOrDefault();
+        }
+        catch (ConsulException)
         {
             return null;
         }

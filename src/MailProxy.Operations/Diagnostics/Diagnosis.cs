@@ -1,5 +1,6 @@
 using MailProxy.MoveApi;
 using MailProxy.Moves.Locating;
+using MailProxy.Routing.Places;
 using MailProxy.Routing.Rules;
 
 namespace MailProxy.Operations.Diagnostics;
@@ -19,10 +20,12 @@ internal sealed record Diagnosis(WhyCause Cause, string Explanation, string? Adv
     /// <param name="nodes">The proxies' answers, of which there must be at least one.</param>
     /// <param name="move">The move that makes the user's logins wait; null if there is none, or if Consul did not answer.</param>
     /// <param name="config">Options to add to the commands that the sentence names: <c> --config FILE</c>, or nothing.</param>
-    public static Diagnosis Of(string typed, IReadOnlyList<AdminUser> nodes, MoveListing? move, DateTimeOffset now, string config) =>
+    /// <param name="failover">A failover at the user's store that waits for proxies, or null.</param>
+    public static Diagnosis Of(
+        string typed, IReadOnlyList<AdminUser> nodes, MoveListing? move, DateTimeOffset now, string config, StoppedTakeover? failover = null) =>
         OfName(typed, nodes[0].Name)
             ?? First(nodes, node => OfLock(node, config)) ?? OfDisagreement(nodes)
-            ?? First(nodes, OfAccount) ?? First(nodes, node => OfRoute(node, move, config)) ?? First(nodes, OfStore)
+            ?? First(nodes, OfAccount) ?? First(nodes, node => OfRoute(node, move, failover, config)) ?? First(nodes, OfStore)
             ?? RefusalDiagnosis.Of(nodes, now, config)
             ?? new Diagnosis(
                 WhyCause.None,
@@ -106,14 +109,20 @@ internal sealed record Diagnosis(WhyCause Cause, string Explanation, string? Adv
         };
     }
 
-    private static Diagnosis? OfRoute(AdminUser node, MoveListing? move, string config) => RouteOf(node) switch
+    private static Diagnosis? OfRoute(AdminUser node, MoveListing? move, StoppedTakeover? failover, string config) => RouteOf(node) switch
     {
         null or { Problem: null } => null,
+        { Outcome: RouteOutcome.Held, Place: not null } route => OfServers(node, route, failover, config),
         { Outcome: RouteOutcome.Held } route => OfMove(node.Name, route, move, config),
         { Outcome: RouteOutcome.StoreOffline } route => OfOfflineStore(node, route),
         var route => new(
             WhyCause.NoRoute, $"{node.Node} knows no store for {node.Name}: {(route.Outcome == RouteOutcome.Routed ? route.Problem : route.Detail)}."),
     };
+
+    // No pin holds such a user, so 'user release' cannot help.
+    private static Diagnosis OfServers(AdminUser node, RouteReport route, StoppedTakeover? failover, string config) => failover is null
+        ? new(WhyCause.Held, $"Logins of {node.Name} wait at {node.Node} for a server of {route.Store}: {route.Detail}.", $"See: mailproxy status{config}")
+        : new(WhyCause.Held, $"Logins of {node.Name} wait, because {failover.Server} of {failover.Store} {failover.Why}{config}");
 
     private static Diagnosis OfMove(string user, RouteReport route, MoveListing? move, string config)
     {

@@ -76,6 +76,7 @@ internal static class ServerOperations
     private static async Task FollowAsync(OperationCall call, ServerAdmin desk, string store, string server)
     {
         DrainingServer? told = null;
+        var wait = new ConfirmationWait(call.Cluster.Time);
         while (true)
         {
             var listing = (await desk.ListAsync(call.Stop)).FirstOrDefault(listing => listing.Store == store);
@@ -92,6 +93,13 @@ internal static class ServerOperations
             if (now.Places > 0 && listing.Servers.All(other => other.Name == server || other.State is not "up"))
             {
                 throw new OperationException($"{server} keeps its users, because no other server of {store} is up. They move when another server is up.");
+            }
+
+            if (wait.IsOver(listing))
+            {
+                throw new OperationException(
+                    $"The drain of {server} waits for these proxies, and goes on when they confirm: {string.Join(", ", listing.Unconfirmed)}. "
+                    + ConfirmationWait.Advice);
             }
 
             var sessions = SharedStore.SessionsAt(store, server, await call.Cluster.Proxies.StatesAsync(call.Stop));

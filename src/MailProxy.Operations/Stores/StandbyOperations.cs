@@ -1,11 +1,8 @@
-using MailProxy.Routing.Places;
-
 namespace MailProxy.Operations.Stores;
 
-/// <summary><c>mailproxy servers switch</c>, <c>servers caught-up</c> and <c>servers lost</c>. See docs/standby.md.</summary>
+/// <summary><c>mailproxy servers caught-up</c> and <c>servers lost</c>. See docs/standby.md.</summary>
 internal static class StandbyOperations
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan TellAfter = TimeSpan.FromSeconds(3);
 
     public static async Task<ServerStateAnswer> SetCaughtUpAsync(OperationCall call, ServerCaughtUpRequest request)
@@ -45,38 +42,6 @@ internal static class StandbyOperations
         return new(request.Store, server.Name, "lost");
     }
 
-    public static async Task<ServerStateAnswer> SwitchAsync(OperationCall call, SwitchServerRequest request)
-    {
-        var desk = ServerOperations.DeskOf(call);
-        var server = ServerOperations.Find(await desk.ListAsync(call.Stop), request.Store, request.Server).Name;
-        var order = request.Force ? SwitchOrder.Forced : SwitchOrder.Planned;
-        await ServerOperations.ChangeAsync(desk.OrderSwitchAsync(request.Store, server, order, call.Stop));
-        var (began, told) = (call.Cluster.Time.GetTimestamp(), "");
-        while (true)
-        {
-            var listings = await desk.ListAsync(call.Stop);
-            var now = ServerOperations.Find(listings, request.Store, server);
-            if (now is { Places: > 0, IsWaiting: false })
-            {
-                return new(request.Store, server, "serving");
-            }
-
-            if (!now.IsWaiting)
-            {
-                var why = now.Why.Length > 0 ? now.Why : "another switch or a takeover came between";
-                throw new OperationException($"{server} does not have the users, because {why}. See docs/standby.md#a-planned-switch.");
-            }
-
-            var waiting = WaitingFor(listings.First(listing => listing.Store == request.Store), now);
-            if (waiting != told && call.Cluster.Time.GetElapsedTime(began) >= TellAfter)
-            {
-                await call.Notes.WriteLineAsync($"Waiting for {told = waiting}.");
-            }
-
-            await Task.Delay(LookEvery, call.Cluster.Time, call.Stop);
-        }
-    }
-
     private static async Task<ServerStateAnswer> SetNodeLostAsync(OperationCall call, ServerLostRequest request)
     {
         await using var context = call.Cluster.OpenMoves(call.Operator);
@@ -94,16 +59,5 @@ internal static class StandbyOperations
 
         await ledger.DeclareLostAsync(request.Store, node, call.Stop);
         return new(request.Store, node.Host, "lost");
-    }
-
-    private static string WaitingFor(ServerListing listing, ServerLook server)
-    {
-        if (server.Places > 0)
-        {
-            return "the program Promote";
-        }
-
-        var proxies = listing.Unconfirmed.Union(listing.Missing).ToList();
-        return proxies.Count > 0 ? $"these proxies: {string.Join(", ", proxies)}" : $"{server.Name} to be ready";
     }
 }

@@ -22,10 +22,14 @@ internal static class UserOperations
         }
 
         var move = told.Any(Diagnosis.IsHeld) ? await nodes.FindMoveAsync(first.Name, call.Stop) : null;
-        var diagnosis = Diagnosis.Of(user, told, move, call.Cluster.Time.GetUtcNow(), call.Cluster.File.IsNamed ? $" --config {call.Cluster.File.Path}" : "");
+        var waiting = told.Where(Diagnosis.IsHeld).Select(Diagnosis.RouteOf).FirstOrDefault(route => route?.Place is not null);
+        var failover = waiting?.Store is { } store ? await nodes.FindFailoverAsync(store, call.Stop) : null;
+        var config = call.Cluster.File.IsNamed ? $" --config {call.Cluster.File.Path}" : "";
+        var diagnosis = Diagnosis.Of(user, told, move, call.Cluster.Time.GetUtcNow(), config, failover);
 
         // A server that hangs would delay an answer that is known already.
-        var isServerAway = diagnosis.Cause is WhyCause.StoreDown or WhyCause.StoreOffline or WhyCause.StoreCertificate or WhyCause.DirectoryAway;
+        var isServerAway = waiting is not null
+            || diagnosis.Cause is WhyCause.StoreDown or WhyCause.StoreOffline or WhyCause.StoreCertificate or WhyCause.DirectoryAway;
         var location = request.NoLocate || isServerAway || Diagnosis.RouteOf(first) is null ? null : await LocateOperations.TryLocateAsync(call, first.Name);
         diagnosis = diagnosis.With(location);
         return new(first.Name, JsonNamingPolicy.SnakeCaseLower.ConvertName(diagnosis.Cause.ToString()), diagnosis.Sentence, told, answers.Unanswered())

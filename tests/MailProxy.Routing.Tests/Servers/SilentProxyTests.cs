@@ -1,3 +1,6 @@
+using MailProxy.Routing.Consul;
+using MailProxy.Routing.Consul.Membership;
+using MailProxy.Routing.Places;
 using MailProxy.Testing;
 using Xunit;
 
@@ -31,6 +34,33 @@ public sealed class SilentProxyTests
         await cluster.Admin.Proxies.ForgetAsync(Gone, None);
 
         await cluster.TableAsync(table => table.Serving!.Name == "mail-2");
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_waiting_failover_names_the_proxy_and_the_command_and_a_waiver_ends_the_wait(bool isMember)
+    {
+        await using var cluster = await LoseSiteAsync("{}", isMember);
+        await cluster.Cluster.Log.WaitForWarningAsync($"its failover waits for these proxies: {Gone}.");
+        var wait = Assert.Single((await cluster.Admin.Servers.ListAsync(None))[0].Waits);
+        Assert.EndsWith($"isolate them. Then run: mailproxy servers switch {Store} mail-2 --force", wait.Why, StringComparison.Ordinal);
+
+        Assert.True(await cluster.Admin.Servers.TryWaiveAsync(Store, Gone, None));
+
+        await cluster.TableAsync(table => table.Serving!.Name == "mail-2");
+        var roster = await Roster.ReadAsync(cluster.Cluster.Consul, new ConsulKeys("mailproxy"), None);
+        Assert.Contains(Gone, roster.EpochsOf("another-store", areAllOnOne: false).Keys);
+    }
+
+    [Fact]
+    public async Task A_planned_switch_that_a_silent_proxy_keeps_from_beginning_can_be_cancelled()
+    {
+        await using var cluster = (await ServerCluster.StartWithStandbyAsync()).Cluster;
+        await cluster.Cluster.PutAsync($"mailproxy/members/{Gone}", "{}");
+        await cluster.Admin.Servers.OrderSwitchAsync(Store, "mail-2", SwitchOrder.Planned, None);
+
+        Assert.True(await cluster.Admin.Servers.CancelSwitchAsync(Store, "mail-2", None));
+
+        await cluster.TableAsync(table => table.Serving!.Name == "mail-1" && table.Servers.All(server => server.Switch == SwitchOrder.None));
     }
 
     private static async Task<ServerCluster> LoseSiteAsync(string lastingEntry, bool isMember)

@@ -67,6 +67,7 @@ internal sealed class Roster
     /// </param>
     public Dictionary<string, long> EpochsOf(string store, bool areAllOnOne) => Entries
         .Where(entry => entry.ServesUsers && (entry.Member is not null || areAllOnOne))
+        .Where(entry => entry.Member?.Waived?.Contains(store) != true)
         .ToDictionary(entry => entry.Node, entry => entry.EpochOf(store), StringComparer.Ordinal);
 }
 

@@ -13,6 +13,12 @@ internal sealed record MemberDocument
     /// <summary>False for proxies that know neither a standby nor the spread by domain.</summary>
     public bool KnowsSpreads { get; init; }
 
+    /// <summary>
+    /// The stores with a standby that an operator has switched without this proxy, and that no longer wait for it. The proxy
+    /// drops this list when it writes its key again.
+    /// </summary>
+    public IReadOnlyList<string>? Waived { get; init; }
+
     /// <summary>A value that cannot be read counts as that of a proxy that has confirmed nothing.</summary>
     public static MemberDocument Read(KvPair pair)
     {

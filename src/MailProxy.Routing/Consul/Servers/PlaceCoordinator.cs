@@ -31,6 +31,9 @@ internal sealed class PlaceCoordinator(
     private static readonly TimeSpan MemberWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FenceWait = TimeSpan.FromMilliseconds(100);
 
+    // A failover that has waited this long for a proxy is reported.
+    private static readonly TimeSpan ReportAfter = TimeSpan.FromSeconds(5);
+
     private readonly Signal _signal = new();
     private readonly StandbyPrograms _programs = new(options, time, logger);
     private readonly ConcurrentDictionary<(string What, string Store, string Server, long Epoch), bool> _commands = new();
@@ -110,7 +113,8 @@ internal sealed class PlaceCoordinator(
             reported = WithMajority(scene, store.Id, await LiveAsync(cancellationToken));
         }
 
-        NoteStopped(reported, store.Id);
+        var waits = known is not null && scene.Age >= ReportAfter ? FailoverWait.Of(store.Id, known.Table, standing.Unconfirmed) : [];
+        NoteStopped([.. waits, .. StoppedIn(reported, store.Id)], store.Id);
         if (!PlaceMachine.IsDue(reported))
         {
             standing.DueSince = null;
@@ -139,6 +143,7 @@ internal sealed class PlaceCoordinator(
 
         // Nodes that serve nobody can change the table even if no proxy runs.
         epochs.TryAdd(member.Node, member.Confirmed(store.Id));
+        _standings[store.Id].Unconfirmed = [.. epochs.Where(one => one.Value < known?.Table.Epoch).Select(one => one.Key).Order(StringComparer.Ordinal)];
         scene = WithMajority(scene with { Members = epochs }, store.Id, roster.Running);
         var missing = roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node).ToList();
         var older = missing.Concat(roster.Entries.Where(entry => entry.Member is { KnowsSpreads: false }).Select(entry => entry.Node)).ToList();
@@ -202,9 +207,8 @@ internal sealed class PlaceCoordinator(
            select new StoppedTakeover(store, server.Name, $"fails ({scene.Silent[server.Name]}), but keeps its users: {reason}"),
     ];
 
-    private void NoteStopped(PlaceScene scene, string store)
+    private void NoteStopped(List<StoppedTakeover> stopped, string store)
     {
-        var stopped = StoppedIn(scene, store);
         var known = _stopped.GetValueOrDefault(store, []).Select(one => one.Server);
         foreach (var one in stopped.ExceptBy(known, one => one.Server))
         {
@@ -352,6 +356,9 @@ internal sealed class PlaceCoordinator(
 
         /// <summary>The time at which places (groups of users) last began to move to other servers.</summary>
         public long BatchSince { get; } = before is null || (isChanging && !before.IsChanging) ? since : before.BatchSince;
+
+        /// <summary>The proxies that had not confirmed this table when this proxy last looked.</summary>
+        public IReadOnlyList<string> Unconfirmed { get; set; } = [];
 
         public long? DueSince { get; set; }
 

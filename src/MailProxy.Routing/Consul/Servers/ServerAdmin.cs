@@ -38,6 +38,7 @@ public sealed class ServerAdmin
                 group.Key, group.First().IsSpreadFree, table?.Epoch, [.. Servers(table, [.. group])],
                 [.. roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node)], unconfirmed)
             {
+                Waits = table is null ? [] : FailoverWait.Of(group.Key, table, unconfirmed),
                 Lost = [.. epochs.Keys.Except(roster.Running).Order(StringComparer.Ordinal)],
                 Spread = table?.Spread ?? group.Max(instance => instance.Spread),
                 IsOutdated = roster.Entries.Any(entry => entry.EpochOf(group.Key) > (table?.Epoch ?? 0)),
@@ -109,6 +110,36 @@ public sealed class ServerAdmin
                 : WithoutRest(known) with { Switch = order, IsBehind = known.IsBehind && !isForced };
         },
         cancellationToken);
+
+    /// <summary>Takes back the order for a planned switch. Returns false if the switch has begun, so that the proxies decide its end.</summary>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    public async Task<bool> CancelSwitchAsync(string store, string server, CancellationToken cancellationToken)
+    {
+        var hasBegun = false;
+        await ChangeAsync(
+            store, server,
+            (table, known) =>
+            {
+                hasBegun = table.Servers[table.NextOf(0)] == known;
+                return hasBegun ? known : known with { Switch = SwitchOrder.None };
+            },
+            cancellationToken);
+        return !hasBegun;
+    }
+
+    /// <summary>
+    /// Lets one store change its servers without a proxy, until that proxy is back. Only for a store with a standby, whose servers
+    /// share no files. Returns false if the proxy has written its key meanwhile.
+    /// </summary>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    public async Task<bool> TryWaiveAsync(string store, string node, CancellationToken cancellationToken)
+    {
+        var pair = (await _consul.Kv.GetAsync(_keys.Member(node), new ConsulQuery(Consistent: true), cancellationToken)).Value;
+        var before = pair is null ? new MemberDocument() : MemberDocument.Read(pair);
+        var after = before with { Waived = [.. (before.Waived ?? []).Union([store])] };
+        var value = JsonSerializer.SerializeToUtf8Bytes(after, RoutingJson.Default.MemberDocument);
+        return await KvCas.WriteAsync(_consul, _keys.Member(node), value, pair?.ModifyIndex ?? 0, cancellationToken) is not null;
+    }
 
     /// <summary>Lists the proxies whose confirmation is needed before users can move to another server. The value is true if the proxy is running.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
@@ -230,6 +261,9 @@ public sealed record ServerListing(
     /// Proxies that are not running, but may still have sessions at the servers. Users cannot change servers without the confirmation of these proxies.
     /// </summary>
     public IReadOnlyList<string> Lost { get; init; } = [];
+
+    /// <summary>The failovers that wait for <see cref="Unconfirmed"/>.</summary>
+    public IReadOnlyList<StoppedTakeover> Waits { get; init; } = [];
 
     public ServerSpread Spread { get; init; }
 
