@@ -137,6 +137,13 @@ public sealed class RoutingService : IRoutingSource
         string node, ServerOptions options, RoutingSnapshotOptions keep, IServerProbe probe, Func<string, IEnumerable<UncountedUse>> uncountedUsersOf) =>
         _places.TakePart(node, options, keep.File, probe, uncountedUsersOf);
 
+    /// <summary>Says how this proxy asks a peer for its <see cref="TellPeerAsync"/>. Call this before <see cref="Start"/>.</summary>
+    /// <param name="ask">Gets the URL of the peer's admin API, and returns null if that does not answer.</param>
+    public void AskPeersWith(Func<Uri, CancellationToken, Task<PeerTables?>> ask) => _places.AskPeer = ask;
+
+    /// <inheritdoc cref="ServerPlaces.TellPeerAsync"/>
+    public Task<PeerTables> TellPeerAsync(TimeSpan limit, CancellationToken stop) => _places.TellPeerAsync(limit, stop);
+
     /// <summary>
     /// Tells the other proxies that this proxy no longer uses any store that has several servers. Call this after the last session has ended, and before the
     /// transport is disposed.

@@ -75,6 +75,8 @@ internal static class ProxyRequests
 
     public static readonly ProxyRequest<AcceptedUsers> AcceptUserLoss = new(Post, "/v1/directory/accept-loss");
 
+    public static readonly ProxyRequest<PeerTables> Places = new(Get, "/v1/places") { NodeWait = TimeSpan.FromSeconds(2) };
+
     public static readonly ProxyRequest<List<LostKey>> LostRoutes = new(Get, "/v1/routes/lost");
     public static readonly ProxyRequest<NodeChange> AcceptLoss = new(Post, "/v1/routes/accept-loss");
     public static readonly ProxyRequest<PinQuestion, PinVerdict> NeedlessPins = new(Post, "/v1/pins/needless")

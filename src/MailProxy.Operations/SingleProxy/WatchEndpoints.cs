@@ -25,6 +25,7 @@ internal sealed class WatchEndpoints(NodeWatch watch, AuditTrail audit, ILogger 
         routes.Serve(ProxyRequests.Traffic, (query, _) => watch.Samples.Read(withDay: query.Day is not null));
         routes.Serve(ProxyRequests.Senders, (query, _) => watch.Senders(Limit(query.Limit, SendersRequest.Most)));
         routes.Serve(ProxyRequests.Mail, SearchAsync);
+        routes.Serve(ProxyRequests.Places, TellPlacesAsync);
         routes.Serve(ProxyRequests.LostRoutes, FindLostAsync);
         routes.Serve(ProxyRequests.AcceptLoss, AcceptLoss);
         routes.Serve(ProxyRequests.NeedlessPins, JudgePinsAsync);
@@ -44,6 +45,10 @@ internal sealed class WatchEndpoints(NodeWatch watch, AuditTrail audit, ILogger 
 
         return time;
     }
+
+    private async Task<PeerTables> TellPlacesAsync(NoQuery _, HttpContext context) => Node.Routing is RoutingService consul
+        ? await consul.TellPeerAsync(ProxyRequests.Places.NodeWait, context.RequestAborted)
+        : new(Node.Name, IsFromConsul: false, new Dictionary<string, long>());
 
     private async Task<List<LostKey>> FindLostAsync(NoQuery _, HttpContext context) =>
         Node.Routing is RoutingService consul ? [.. await consul.FindLostAsync(context.RequestAborted)] : [];

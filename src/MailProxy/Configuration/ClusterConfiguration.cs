@@ -39,17 +39,19 @@ internal static class ClusterConfiguration
             Watch = config.Watch,
             Own = new ProxyListing(config.Node.Name, null, null, 0, url),
             HttpAdmin = config.Http.Admin,
-            LoadAdminAccess = patience => new AdminClientSettings(
-                admin.TokenFile.Length == 0 ? null : AdminTokenFile.Load(admin.TokenFile),
-                admin.Authorities.Length == 0 ? null : PemFiles.LoadCertificates(admin.Authorities),
-                admin.OperatorCertificate.Length == 0 ? null : PemFiles.LoadWithKey(admin.OperatorCertificate, admin.OperatorKey),
-                patience),
+            LoadAdminAccess = patience => LoadAdminAccess(admin, patience),
             HasSetAsideFolder = () => System.IO.Directory.Exists(SetAsideFolderOf(config, file)),
             LoadProxySettings = () => new(
                 config.Node.HostName, null, config.Authentication.ClearText, config.Limits, config.Stores, CredentialFiles.Load(config.Stores), null, new()),
             LoadStoreReach = () => LoadStoreReach(config, file),
         };
     }
+
+    public static AdminClientSettings LoadAdminAccess(AdminOptions admin, TimeSpan patience) => new(
+        admin.TokenFile.Length == 0 ? null : AdminTokenFile.Load(admin.TokenFile),
+        admin.Authorities.Length == 0 ? null : PemFiles.LoadCertificates(admin.Authorities),
+        admin.OperatorCertificate.Length == 0 ? null : PemFiles.LoadWithKey(admin.OperatorCertificate, admin.OperatorKey),
+        patience);
 
     public static string SetAsideFolderOf(ProxyConfig config, string file) =>
         config.Admin.SetAsideFolder.Length > 0 ? config.Admin.SetAsideFolder : Path.Join(StateFolderOf(config, file), "set-aside");

@@ -218,6 +218,7 @@ internal sealed class ProxyHost : INode
             consul.Pins.BeforeRemoval(pins => StaleHomes.Forget(pins, consul, _core.Directory, _core.Proxy.Settings.Stores));
             consul.KeepLastGood(_config.Routing.LastGood);
             consul.Locks.KeepIn(_config.Routing.LastGood.File is { Length: > 0 } routes ? $"{routes}.locks" : "");
+            consul.AskPeersWith((peer, stop) => PeerClient.AskPlacesAsync(Running, peer, _core.Logger, stop));
             consul.KeepOnOneServer(
                 _config.Node.Name, _config.Routing.Servers, _config.Routing.LastGood, _core.Proxy.ServerProbe, _core.Proxy.UncountedUsersOf);
         }

@@ -52,6 +52,34 @@ public sealed class ServerPlacesTests
         Assert.Equal("proxy-1", Assert.Single(await admin.MembersAsync(None)).Key);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_running_proxy_notices_by_itself_that_it_was_forgotten_or_passed_over(bool isForgotten)
+    {
+        await using var cluster = (await ServerCluster.StartWithStandbyAsync()).Cluster;
+        var admin = cluster.Admin.Servers;
+        await Eventually.TrueAsync(async () => (await admin.ListAsync(None))[0].Unconfirmed.Count == 0);
+
+        await (isForgotten ? admin.ForgetAsync("proxy-1", None) : admin.TryWaiveAsync(ServerCluster.Store, "proxy-1", None));
+
+        await Eventually.TrueAsync(
+            async () => await cluster.ReadAsync("mailproxy/members/proxy-1") is { } key && MemberDocument.Read(key).Waived is null);
+    }
+
+    [Fact]
+    public async Task A_peer_learns_the_epochs_and_whether_they_are_from_consul()
+    {
+        var (started, proxy) = await ServerCluster.StartWithStandbyAsync();
+        await using var cluster = started;
+        var epoch = (await cluster.TableAsync(_ => true)).Epoch;
+
+        var told = await proxy.TellPeerAsync(TimeSpan.FromMinutes(1), None);
+        Assert.Equal(("proxy-1", true, epoch), (told.Node, told.IsFromConsul, told.Epochs[ServerCluster.Store]));
+
+        await cluster.Cluster.StopAgentAsync();
+        Assert.False((await proxy.TellPeerAsync(TimeSpan.FromMinutes(1), None)).IsFromConsul);
+        await cluster.Cluster.StartAgentAgainAsync();
+    }
+
     [Fact]
     public async Task An_older_table_from_a_backup_is_refused()
     {

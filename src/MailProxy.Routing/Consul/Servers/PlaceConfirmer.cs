@@ -35,8 +35,9 @@ internal sealed class PlaceConfirmer(PlaceBook book, PlaceMember member, PlaceFi
                 var pause = LookEvery;
                 try
                 {
-                    if (!await ConfirmAllAsync(cancellationToken))
+                    if (member.IsReplaced || !await ConfirmAllAsync(cancellationToken))
                     {
+                        logger.LogWarning("{Key} was changed or deleted: an operator ran 'proxies forget', or Consul was restored from a backup. This proxy writes the key again", keys.Member(member.Node));
                         return;
                     }
 
@@ -93,7 +94,6 @@ internal sealed class PlaceConfirmer(PlaceBook book, PlaceMember member, PlaceFi
             file?.Write(keys, book.Tables);
             if (!await member.ConfirmAsync(store, known.Table.Epoch, cancellationToken))
             {
-                logger.LogWarning("{Key} was changed or deleted: an operator ran 'proxies forget', or Consul was restored from a backup. This proxy writes the key again", keys.Member(member.Node));
                 return false;
             }
         }

@@ -3,7 +3,8 @@ using MailProxy.Routing.Places;
 namespace MailProxy.Routing.Consul.Servers;
 
 /// <summary>
-/// Saves the tables that assign users to servers, in a file beside the saved routes. If Consul does not answer when the proxy starts, the proxy uses this file.
+/// Saves the tables that assign users to servers, in a file beside the saved routes. If Consul does not answer when the proxy starts, the proxy uses this file,
+/// once its <see cref="SavedPeers"/> have confirmed it.
 /// A table is saved before the proxy confirms it, so the file is never older than the last confirmed table. The proxy writes the file before it serves any user
 /// of a multi-server store. At shutdown, the proxy deletes the file after its last session at such a store has ended.
 /// </summary>

@@ -19,7 +19,13 @@ internal sealed class PlaceMember(IConsulClient consul, ConsulKeys keys, string 
     // The last value that was sent to Consul without getting an answer. Consul may or may not have written it.
     private byte[]? _unanswered;
 
+    // An index of this proxy's own writing that Consul was found to have no longer.
+    private ulong _replaced;
+
     public string Node => node;
+
+    /// <summary>True if <see cref="CheckAsync"/> has found the key deleted or changed, so that the proxy must join again.</summary>
+    public bool IsReplaced => IsMember && Volatile.Read(ref _replaced) == Volatile.Read(ref _index);
 
     /// <summary>True if this proxy's key exists in Consul.</summary>
     public bool IsMember => Volatile.Read(ref _index) > 0;
@@ -70,6 +76,18 @@ internal sealed class PlaceMember(IConsulClient consul, ConsulKeys keys, string 
         var isWritten = await WriteAsync(epochs, _index, cancellationToken);
         _epochs = epochs;
         return isWritten;
+    }
+
+    /// <summary>Looks whether an operator has forgotten this proxy, or has switched a store without it.</summary>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    public async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        var index = Volatile.Read(ref _index);
+        var pair = (await consul.Kv.GetAsync(keys.Member(node), new ConsulQuery(Consistent: true), cancellationToken)).Value;
+        if (pair is null || (pair.ModifyIndex > index && MemberDocument.Read(pair).Waived is not null))
+        {
+            Volatile.Write(ref _replaced, index);
+        }
     }
 
     public long Confirmed(string store) => _epochs.GetValueOrDefault(store);

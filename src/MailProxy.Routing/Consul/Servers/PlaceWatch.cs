@@ -1,3 +1,5 @@
+using MailProxy.Routing.Places;
+
 namespace MailProxy.Routing.Consul.Servers;
 
 /// <summary>
@@ -27,7 +29,26 @@ internal sealed class PlaceWatch : IWatchSource<IReadOnlyList<KvPair>>
     /// Reads the tables from Consul's leader, so that they are up to date. A proxy does this before it serves users of stores with several servers.
     /// </summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
-    public async Task ReadNowAsync(CancellationToken cancellationToken)
+    public async Task ReadNowAsync(CancellationToken cancellationToken) => _book.Take(await ReadFromLeaderAsync(cancellationToken));
+
+    /// <summary>Reads the epoch of each store's table from Consul's leader, and uses none of them.</summary>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    public async Task<Dictionary<string, long>> ReadEpochsAsync(CancellationToken cancellationToken)
+    {
+        var epochs = new Dictionary<string, long>(StringComparer.Ordinal);
+        foreach (var pair in await ReadFromLeaderAsync(cancellationToken))
+        {
+            var store = pair.Key[_keys.Places.Length..];
+            if (StoreId.Problem(store) is null && PlaceTableFormat.TryRead(pair.Value, out var table, out _))
+            {
+                epochs[store] = table.Epoch;
+            }
+        }
+
+        return epochs;
+    }
+
+    private async Task<IReadOnlyList<KvPair>> ReadFromLeaderAsync(CancellationToken cancellationToken)
     {
         var answer = await _consul.Kv.ListAsync(_keys.Places, new ConsulQuery(Consistent: true), cancellationToken);
         if (answer.IsFiltered)
@@ -35,7 +56,7 @@ internal sealed class PlaceWatch : IWatchSource<IReadOnlyList<KvPair>>
             throw new ConsulException(ConsulFault.Denied, $"the token may not read all of {_keys.Places}: its policy needs key_prefix \"{_keys.Places}\" with write");
         }
 
-        _book.Take(answer.Value);
+        return answer.Value;
     }
 
     Task<ConsulAnswer<IReadOnlyList<KvPair>>> IWatchSource<IReadOnlyList<KvPair>>.ReadAsync(ConsulQuery query, CancellationToken cancellationToken) =>

@@ -1,3 +1,4 @@
+using MailProxy.Routing.Consul.Membership;
 using MailProxy.Routing.Places;
 
 namespace MailProxy.Routing.Consul.Servers;
@@ -17,6 +18,9 @@ internal sealed class ServerPlaces : IAsyncDisposable
     // No login shows that a standby is away, so each proxy tries it this often.
     private static readonly TimeSpan TryStandbyEvery = TimeSpan.FromSeconds(5);
 
+    // The time between two looks at this proxy's own key, and at its peers.
+    private static readonly TimeSpan RosterEvery = TimeSpan.FromSeconds(5);
+
     private readonly BackgroundLoop _loop = new();
     private readonly Signal _needed = new();
     private readonly FeedContext _context;
@@ -28,7 +32,10 @@ internal sealed class ServerPlaces : IAsyncDisposable
     private PlaceCoordinator? _coordinator;
     private ServerSilence? _silence;
     private PlaceFile? _file;
+    private SavedPeers? _peers;
     private volatile string? _problem;
+    private volatile string? _doubt;
+    private bool _usesSavedTables;
     private bool _isDisposed;
 
     public ServerPlaces(FeedContext context)
@@ -48,7 +55,12 @@ internal sealed class ServerPlaces : IAsyncDisposable
         select StandbyState.Of(store, known.Value.Table, _context.Time.GetUtcNow());
 
     public IEnumerable<string> Problems =>
-        new[] { _problem, _confirmer?.Problem, _coordinator?.Problem, _book.Problem }.OfType<string>();
+        new[] { _problem, _doubt is { } doubt ? $"servers: {doubt}" : null, _confirmer?.Problem, _coordinator?.Problem, _book.Problem }.OfType<string>();
+
+    /// <summary>Asks a peer at its admin API. Returns null if it does not answer.</summary>
+    public Func<Uri, CancellationToken, Task<PeerTables?>> AskPeer { get; set; } = (_, _) => Task.FromResult<PeerTables?>(null);
+
+    private Dictionary<string, long> Epochs => _book.Tables.ToDictionary(known => known.Key, known => known.Value.Table.Epoch);
 
     /// <summary>
     /// Lets this proxy serve users of stores with several servers. Operators' commands do not call this method, because they only read the tables that assign
@@ -61,6 +73,7 @@ internal sealed class ServerPlaces : IAsyncDisposable
         var (consul, time, logger) = (_context.Consul, _context.Time, _context.Logger);
         _book.UncountedUsersOf = uncountedUsersOf;
         _file = savedRoutes.Length == 0 ? null : new PlaceFile(savedRoutes + ".places");
+        _peers = savedRoutes.Length == 0 ? null : new SavedPeers(savedRoutes + ".peers", node, (peer, stop) => AskPeer(peer, stop));
         _member = new PlaceMember(consul, _keys, node, time, logger);
         _confirmer = new PlaceConfirmer(_book, _member, _file, _keys, time, logger);
         _coordinator = new PlaceCoordinator(
@@ -82,6 +95,28 @@ internal sealed class ServerPlaces : IAsyncDisposable
             RouteChange.Nobody);
         _context.Router.Changed += OnRoutes;
         _loop.Run(RunAsync);
+    }
+
+    /// <summary>Answers a peer that has started without Consul.</summary>
+    /// <param name="limit">The longest wait for Consul.</param>
+    public async Task<PeerTables> TellPeerAsync(TimeSpan limit, CancellationToken stop)
+    {
+        using var timeout = new CancellationTokenSource(limit, _context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
+        var epochs = Epochs;
+        try
+        {
+            foreach (var (store, epoch) in await _watch.ReadEpochsAsync(either.Token))
+            {
+                epochs[store] = Math.Max(epoch, epochs.GetValueOrDefault(store));
+            }
+
+            return new(_member?.Node ?? "", IsFromConsul: true, epochs);
+        }
+        catch (Exception exception) when (exception is ConsulException || (exception is OperationCanceledException && !stop.IsCancellationRequested))
+        {
+            return new(_member?.Node ?? "", IsFromConsul: false, epochs);
+        }
     }
 
     /// <summary>Reports that a login could not use this server, so that the server is tested.</summary>
@@ -127,7 +162,7 @@ internal sealed class ServerPlaces : IAsyncDisposable
             }
 
             _book.Changed += OnBook;
-            await Task.WhenAll(TakePartAsync(stop), _watch.RunAsync(stop), _coordinator!.RunAsync(stop), TryStandbysAsync(stop));
+            await Task.WhenAll(TakePartAsync(stop), _watch.RunAsync(stop), _coordinator!.RunAsync(stop), TryStandbysAsync(stop), FollowRosterAsync(stop));
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -148,6 +183,53 @@ internal sealed class ServerPlaces : IAsyncDisposable
                 }
             }
         }
+    }
+
+    private async Task FollowRosterAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            await Task.Delay(RosterEvery, _context.Time, stop);
+            if (!_member!.IsMember)
+            {
+                continue;
+            }
+
+            try
+            {
+                await _member.CheckAsync(stop);
+                await SavePeersAsync(stop);
+            }
+            catch (Exception exception) when (exception is ConsulException or IOException or UnauthorizedAccessException)
+            {
+                // The watches report Consul's failure, and the saved routes that of the disk.
+                _context.Logger.LogDebug("The list of proxies was not read or saved: {Problem}", exception.Message);
+            }
+        }
+    }
+
+    private async Task SavePeersAsync(CancellationToken stop)
+    {
+        if (_peers is not null)
+        {
+            var roster = await Roster.ReadAsync(_context.Consul, _keys, stop);
+            lock (_peers)
+            {
+                _peers.Save(roster);
+            }
+        }
+    }
+
+    private async Task CheckSavedTablesAsync(CancellationToken stop)
+    {
+        var doubt = await _peers!.FindDoubtAsync(Epochs, stop);
+        if (doubt is not null && doubt != _doubt)
+        {
+            _context.Logger.LogWarning("Users of stores with several servers are deferred: {Reason}", doubt);
+        }
+
+        _doubt = doubt;
+        _book.Allow(doubt);
     }
 
     private void OnBook() => _silence!.FollowOthers(_loop.Token);
@@ -180,8 +262,9 @@ internal sealed class ServerPlaces : IAsyncDisposable
             {
                 await _member!.JoinAsync(stop);
                 await _watch.ReadNowAsync(stop);
+                await SavePeersAsync(stop);
                 _file?.Write(_keys, _book.Tables);
-                _problem = null;
+                (_problem, _doubt, _usesSavedTables) = (null, null, false);
                 _book.Allow(null);
                 await _confirmer!.RunAsync(stop);
                 _book.Allow("an operator has removed this proxy ('proxies forget'), and it announces itself again");
@@ -190,6 +273,11 @@ internal sealed class ServerPlaces : IAsyncDisposable
             {
                 Refused(exception, isFirst);
                 isFirst = false;
+                if (_usesSavedTables)
+                {
+                    await CheckSavedTablesAsync(stop);
+                }
+
                 await Task.Delay(RetryPause, _context.Time, stop);
             }
         }
@@ -206,15 +294,18 @@ internal sealed class ServerPlaces : IAsyncDisposable
         _problem = $"servers: this node cannot take part in keeping each user on one server: {exception.Message}";
         if (isDenied)
         {
+            _usesSavedTables = false;
+
             // As long as a store has no table of users and servers, its users can be sent to any server.
             _book.Allow("this proxy may not write mailproxy/members/ (docs/routing.md#access-rights)", isFreeWithoutTable: true);
         }
         else if (isFirst && _file?.TryRead(out _) is { } saved)
         {
-            _context.Logger.LogWarning("Consul does not answer: using the saved tables of users and servers in {File}", _file.Path);
+            _context.Logger.LogWarning("Consul does not answer: asking the other proxies about the saved tables of users and servers in {File}", _file.Path);
             _member!.Assume();
+            _book.Allow("Consul does not answer, and this proxy asks the others about its saved table of servers");
             _book.Take(saved);
-            _book.Allow(null);
+            _usesSavedTables = true;
         }
         else if (isFirst)
         {
