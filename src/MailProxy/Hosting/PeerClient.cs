@@ -1,5 +1,4 @@
 using MailProxy.Operations.SingleProxy;
-using MailProxy.Routing.Consul.Servers;
 
 namespace MailProxy.Hosting;
 

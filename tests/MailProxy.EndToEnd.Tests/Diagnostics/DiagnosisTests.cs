@@ -96,6 +96,17 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
+    public void A_user_who_waits_for_a_server_is_not_to_be_released()
+    {
+        var held = Node([]) with { Route = Route(RouteOutcome.Held, "held", place: 7) };
+
+        Assert.EndsWith("See: mailproxy status --config F", Diagnose(held).Sentence, StringComparison.Ordinal);
+        Assert.Equal(
+            $"Logins of {User} wait, because mail-1 of mail waits. Run: COMMAND --config F",
+            Diagnosis.Of(User, [held], null, Now, " --config F", new("mail", "mail-1", "waits. Run: COMMAND")).Sentence);
+    }
+
+    [Fact]
     public void What_the_proxy_finds_comes_before_what_consul_says()
     {
         var node = Node([]) with
@@ -118,7 +129,7 @@ public sealed class DiagnosisTests
 
     private static AdminHeldBack HeldBack(string reason) => new(User, "192.0.2.1", Now.AddMinutes(-5), Now.AddSeconds(-1), 0, reason);
 
-    private static JsonElement Route(RouteOutcome outcome, string state, string? move = null) => JsonSerializer.SerializeToElement(
-        new RouteReport(User, "imap", "store-3", [], outcome, "home in the directory", "store-3", state, null, null, null, [], "it cannot be served") { Move = move },
+    private static JsonElement Route(RouteOutcome outcome, string state, string? move = null, int? place = null) => JsonSerializer.SerializeToElement(
+        new RouteReport(User, "imap", "store-3", [], outcome, "home in the directory", "store-3", state, null, null, null, [], "it cannot be served") { Move = move, Place = place },
         OperationJson.Routes);
 }

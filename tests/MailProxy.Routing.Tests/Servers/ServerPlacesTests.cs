@@ -66,6 +66,18 @@ public sealed class ServerPlacesTests
     }
 
     [Fact]
+    public async Task Reaching_the_standby_does_not_make_a_proxy_ready()
+    {
+        var (started, proxy) = await ServerCluster.StartWithStandbyAsync();
+        await using var cluster = started;
+        await ServerCluster.ServerOfAsync(proxy, Alice);
+
+        var placement = proxy.Router.Stores.Single(store => store.Id == ServerCluster.Store).Placement!;
+
+        Assert.Equal((true, false), (placement.MayServe("mail-1"), placement.MayServe("mail-2")));
+    }
+
+    [Fact]
     public async Task A_peer_learns_the_epochs_and_whether_they_are_from_consul()
     {
         var (started, proxy) = await ServerCluster.StartWithStandbyAsync();

@@ -31,8 +31,9 @@ internal sealed class PlaceCoordinator(
     private static readonly TimeSpan MemberWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FenceWait = TimeSpan.FromMilliseconds(100);
 
-    // A failover that has waited this long for a proxy is reported.
-    private static readonly TimeSpan ReportAfter = TimeSpan.FromSeconds(5);
+    // A failover that has waited this long for a silent proxy is reported. One that runs may need 11 s to end its sessions.
+    private static readonly TimeSpan ReportSilentAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReportRunningAfter = TimeSpan.FromSeconds(15);
 
     private readonly Signal _signal = new();
     private readonly StandbyPrograms _programs = new(options, time, logger);
@@ -113,7 +114,7 @@ internal sealed class PlaceCoordinator(
             reported = WithMajority(scene, store.Id, await LiveAsync(cancellationToken));
         }
 
-        var waits = known is not null && scene.Age >= ReportAfter ? FailoverWait.Of(store.Id, known.Table, standing.Unconfirmed) : [];
+        var waits = known is null ? [] : FailoverWait.Of(store.Id, known.Table, standing.Overdue);
         NoteStopped([.. waits, .. StoppedIn(reported, store.Id)], store.Id);
         if (!PlaceMachine.IsDue(reported))
         {
@@ -143,7 +144,9 @@ internal sealed class PlaceCoordinator(
 
         // Nodes that serve nobody can change the table even if no proxy runs.
         epochs.TryAdd(member.Node, member.Confirmed(store.Id));
-        _standings[store.Id].Unconfirmed = [.. epochs.Where(one => one.Value < known?.Table.Epoch).Select(one => one.Key).Order(StringComparer.Ordinal)];
+        bool IsOverdue(string node) => scene.Age >= (roster.Running.Contains(node) ? ReportRunningAfter : ReportSilentAfter);
+        var unconfirmed = epochs.Where(one => one.Value < known?.Table.Epoch).Select(one => one.Key);
+        _standings[store.Id].Overdue = [.. unconfirmed.Where(IsOverdue).Order(StringComparer.Ordinal)];
         scene = WithMajority(scene with { Members = epochs }, store.Id, roster.Running);
         var missing = roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node).ToList();
         var older = missing.Concat(roster.Entries.Where(entry => entry.Member is { KnowsSpreads: false }).Select(entry => entry.Node)).ToList();
@@ -357,8 +360,8 @@ internal sealed class PlaceCoordinator(
         /// <summary>The time at which places (groups of users) last began to move to other servers.</summary>
         public long BatchSince { get; } = before is null || (isChanging && !before.IsChanging) ? since : before.BatchSince;
 
-        /// <summary>The proxies that had not confirmed this table when this proxy last looked.</summary>
-        public IReadOnlyList<string> Unconfirmed { get; set; } = [];
+        /// <summary>The proxies that should have confirmed this table when this proxy last looked.</summary>
+        public IReadOnlyList<string> Overdue { get; set; } = [];
 
         public long? DueSince { get; set; }
 
