@@ -67,7 +67,7 @@ public sealed class ProxyRequestsTests : IAsyncLifetime
     [InlineData("GET", "/v1/logins", 200, """{"node":"proxy-1","minutes":[{"minute":"1970-01-01T00:00:00+00:00",""")]
     [InlineData("GET", "/v1/user?name=zo%C3%AB", 200, """{"node":"proxy-1","name":"zo\u00EB",""")]
     [InlineData("GET", "/v1/routes/lost", 200, """[]""")]
-    [InlineData("GET", "/v1/places", 200, """{"node":"proxy-1","isFromConsul":false,"epochs":{}}""")]
+    [InlineData("GET", "/v1/places", 200, """{"node":"proxy-1","isFromConsul":false,"epochs":{},"members":[]}""")]
     [InlineData("GET", "/v1/audit", 200, """[]""")]
     [InlineData("POST", "/v1/routes/accept-loss", 200, """{"isDone":false,"isForgottenAtRestart":false}""")]
     [InlineData("POST", "/v1/flush?&USER=a&unknown=b&$id=c", 200, """{"node":"proxy-1","forgotten":2}""")]

@@ -32,6 +32,7 @@ public sealed class SavedPeersTests : IDisposable
     [InlineData("7", "silent", "have not confirmed the saved table of servers: b.")]
     [InlineData("7", "no table", "have not confirmed the saved table of servers: b.")]
     [InlineData("7", "another name", "have not confirmed the saved table of servers: b.")]
+    [InlineData("forgotten", "7", "an operator has forgotten this proxy")]
     [InlineData("8 consul", "7", "a has a newer table")]
     [InlineData("7 consul", "8", "b has a newer table")]
     public async Task A_saved_table_needs_a_peer_with_consul_or_all_peers(string first, string second, string? doubt)
@@ -46,7 +47,7 @@ public sealed class SavedPeersTests : IDisposable
     }
 
     [Fact]
-    public async Task Only_a_newer_table_takes_a_confirmation_back()
+    public async Task A_newer_table_takes_a_confirmation_back_and_silence_does_not()
     {
         Answer("a", "7 consul");
         Assert.Null(await FindDoubtAsync());
@@ -77,6 +78,7 @@ public sealed class SavedPeersTests : IDisposable
         "silent" => null,
         "no table" => new(peer, IsFromConsul: false, new Dictionary<string, long>()),
         "another name" => new("c", IsFromConsul: true, new Dictionary<string, long> { ["mail"] = 7 }),
-        _ => new(peer, IsFromConsul: answer.Length > 1, new Dictionary<string, long> { ["mail"] = answer[0] - '0' }),
+        "forgotten" => new(peer, IsFromConsul: true, new Dictionary<string, long> { ["mail"] = 7 }) { Members = ["a", "b"] },
+        _ => new(peer, IsFromConsul: answer.Length > 1, new Dictionary<string, long> { ["mail"] = answer[0] - '0' }) { Members = ["own"] },
     };
 }

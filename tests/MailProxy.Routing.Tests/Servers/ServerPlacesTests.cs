@@ -86,6 +86,7 @@ public sealed class ServerPlacesTests
 
         var told = await proxy.TellPeerAsync(TimeSpan.FromMinutes(1), None);
         Assert.Equal(("proxy-1", true, epoch), (told.Node, told.IsFromConsul, told.Epochs[ServerCluster.Store]));
+        Assert.Equal(["proxy-1"], told.Members);
 
         await cluster.Cluster.StopAgentAsync();
         Assert.False((await proxy.TellPeerAsync(TimeSpan.FromMinutes(1), None)).IsFromConsul);

@@ -46,6 +46,14 @@ internal sealed class SavedPeers(string path, string node, Func<Uri, Cancellatio
                 + "Repair this proxy's connection to Consul";
         }
 
+        // The next change would not wait for this proxy, which could not hear of it in time.
+        if (answers.Any(told => told is { IsFromConsul: true } && !told.Members.Contains(node)))
+        {
+            _isConfirmed = false;
+            return "Consul does not answer, and an operator has forgotten this proxy, or has switched a store without it. "
+                + "Repair this proxy's connection to Consul";
+        }
+
         bool Confirms(PeerTables? told) => told is not null && epochs.Keys.All(told.Epochs.ContainsKey);
         _isConfirmed = _isConfirmed || answers.All(Confirms) || answers.Any(told => Confirms(told) && told!.IsFromConsul);
         if (_isConfirmed)

@@ -111,7 +111,9 @@ internal sealed class ServerPlaces : IAsyncDisposable
                 epochs[store] = Math.Max(epoch, epochs.GetValueOrDefault(store));
             }
 
-            return new(_member?.Node ?? "", IsFromConsul: true, epochs);
+            var roster = await Roster.ReadAsync(_context.Consul, _keys, either.Token);
+            var members = roster.Entries.Where(entry => entry.Member is { Waived: null }).Select(entry => entry.Node);
+            return new(_member?.Node ?? "", IsFromConsul: true, epochs) { Members = [.. members] };
         }
         catch (Exception exception) when (exception is ConsulException || (exception is OperationCanceledException && !stop.IsCancellationRequested))
         {
