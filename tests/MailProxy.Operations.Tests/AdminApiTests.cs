@@ -182,6 +182,18 @@ public sealed class AdminApiTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_refused_token_is_a_sign_of_life_and_a_closed_port_is_none()
+    {
+        var at = await StartAsync(token: true);
+        using var first = Client(AdminToken.Of("another-token-of-some-length"));
+        Assert.True((await ProxyRequests.Node.AskAsync(first, at, default)).IsAlive);
+
+        using var second = Client(AdminToken.Of(Token));
+        var closed = new Uri($"http://127.0.0.1:{HeldPort.Take()}");
+        Assert.False((await ProxyRequests.Node.AskAsync(second, closed, default)).IsAlive);
+    }
+
+    [Fact]
     public async Task The_time_that_a_node_may_wait_does_not_count_as_silence()
     {
         var request = new ProxyRequest<List<string>>(HttpMethod.Get, "/v1/slow") { NodeWait = TimeSpan.FromHours(1) };

@@ -159,7 +159,7 @@ public sealed class AdminClient : IDisposable
             var octets = await response.Content.ReadAsByteArrayAsync(cancellationToken);
             return response.IsSuccessStatusCode
                 ? new AdminAnswer<T>(JsonSerializer.Deserialize(octets, type), null)
-                : new AdminAnswer<T>(null, Explain(node, response.StatusCode, octets));
+                : new AdminAnswer<T>(null, Explain(node, response.StatusCode, octets)) { IsAlive = true };
         }
         catch (JsonException)
         {
@@ -171,7 +171,8 @@ public sealed class AdminClient : IDisposable
         }
         catch (HttpRequestException exception)
         {
-            return new AdminAnswer<T>(null, $"{node.Authority}: {Explain(exception)}");
+            var isAlive = exception.HttpRequestError is not (HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError);
+            return new AdminAnswer<T>(null, $"{node.Authority}: {Explain(exception)}") { IsAlive = isAlive };
         }
     }
 
@@ -225,7 +226,11 @@ public sealed class AdminClient : IDisposable
 /// <param name="Value">The answer; null if the request failed.</param>
 /// <param name="Problem">The reason for the failure, as a text for the operator; null if the request succeeded.</param>
 public sealed record AdminAnswer<T>(T? Value, string? Problem)
-    where T : class;
+    where T : class
+{
+    /// <summary>True if the request failed although the node reacted, as by refusing the token or the handshake.</summary>
+    public bool IsAlive { get; init; }
+}
 
 /// <param name="Token">The token to send; null if the nodes need none.</param>
 /// <param name="Authorities">

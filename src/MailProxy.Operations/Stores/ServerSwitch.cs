@@ -8,9 +8,9 @@ internal sealed class ServerSwitch(OperationCall call, SwitchServerRequest reque
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan TellAfter = TimeSpan.FromSeconds(3);
 
-    // A working proxy confirms within the first time. One that has Consul gets the second, even if its admin API does not answer.
+    // A working proxy confirms within the first time. One that has Consul may need the second to end its sessions.
     private static readonly TimeSpan AskAfter = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(20);
 
     private readonly long _began = call.Cluster.Time.GetTimestamp();
     private readonly ConfirmationWait _wait = new(call.Cluster.Time);
@@ -38,6 +38,13 @@ internal sealed class ServerSwitch(OperationCall call, SwitchServerRequest reque
         }
 
         return listing.Unconfirmed.Count > 0 ? $"these proxies: {string.Join(", ", listing.Unconfirmed)}" : $"{server.Name} to be ready";
+    }
+
+    // A refused token or certificate is a sign of life too.
+    private static async Task<AdminAnswer<LifeSign>> FindLifeAsync(AdminClient client, Uri node, CancellationToken stop)
+    {
+        var answer = await ProxyRequests.Cluster.AskAsync(client, node, stop);
+        return answer.Value is not null || answer.IsAlive ? new(new LifeSign(answer.Value?.Node), null) : new(null, answer.Problem);
     }
 
     private async Task FollowAsync()
@@ -90,12 +97,14 @@ internal sealed class ServerSwitch(OperationCall call, SwitchServerRequest reque
 
         var nodes = call.Cluster.Proxies;
         var awaited = (await nodes.ListAsync(call.Stop)).Where(proxy => unconfirmed.Contains(proxy.Node));
-        var answers = await nodes.AskEachAsync(awaited, ProxyRequests.Cluster.AskAsync, call.Stop);
+        var answers = await nodes.AskEachAsync(awaited, FindLifeAsync, call.Stop);
         var still = (await desk.ListAsync(call.Stop)).FirstOrDefault(one => one.Store == request.Store)?.Unconfirmed ?? [];
         List<string> waived = [];
         foreach (var answer in answers.Where(answer => still.Contains(answer.Proxy.Node)))
         {
-            var isSilent = answer.Value?.Node != answer.Proxy.Node && (answer.Proxy.HasLostConsul || Elapsed >= SilentAfter);
+            // Another proxy may have taken the address over.
+            var isAlive = answer.Value is { } sign && (sign.Node ?? answer.Proxy.Node) == answer.Proxy.Node;
+            var isSilent = !isAlive && (answer.Proxy.HasLostConsul || Elapsed >= SilentAfter);
             if (isSilent && await desk.TryWaiveAsync(request.Store, answer.Proxy.Node, call.Stop))
             {
                 waived.Add(answer.Proxy.Node);
@@ -118,4 +127,7 @@ internal sealed class ServerSwitch(OperationCall call, SwitchServerRequest reque
         var advice = listing.Unconfirmed.Count > 0 ? $" {ConfirmationWait.Advice}" : "";
         return new($"The switch has waited {Elapsed.TotalSeconds:0} s, last for {waiting}. {state}{advice}");
     }
+
+    // The name is null if the node has not told it.
+    private sealed record LifeSign(string? Node);
 }

@@ -38,7 +38,7 @@ public sealed class ServerAdmin
                 group.Key, group.First().IsSpreadFree, table?.Epoch, [.. Servers(table, [.. group])],
                 [.. roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node)], unconfirmed)
             {
-                Waits = table is null ? [] : FailoverWait.Of(group.Key, table, unconfirmed),
+                Waits = table is null ? [] : FailoverWait.Of(group.Key, table, [.. unconfirmed.Except(roster.Running)]),
                 Lost = [.. epochs.Keys.Except(roster.Running).Order(StringComparer.Ordinal)],
                 Spread = table?.Spread ?? group.Max(instance => instance.Spread),
                 IsOutdated = roster.Entries.Any(entry => entry.EpochOf(group.Key) > (table?.Epoch ?? 0)),

@@ -17,7 +17,7 @@ public sealed record ServerListing(
     /// </summary>
     public IReadOnlyList<string> Lost { get; init; } = [];
 
-    /// <summary>The failovers that wait for <see cref="Unconfirmed"/>.</summary>
+    /// <summary>The failovers that wait for proxies without a session in Consul.</summary>
     public IReadOnlyList<StoppedTakeover> Waits { get; init; } = [];
 
     public ServerSpread Spread { get; init; }
