@@ -97,7 +97,7 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
     public async Task<bool> AgreesAsync(StoreNode store, StoreCandidate server, ServiceFault fault, CancellationToken cancellationToken) =>
         Order.Contains(fault.Service) && server.For(fault.Service) is { Load.IsFull: false } endpoint && (fault.Greets
             ? !endpoint.Work.HasServedWithin(options.SilentAfter > Lasting ? options.SilentAfter : Lasting, time)
-            : await LookAsync(store, server, fault.Service, cancellationToken) is not null);
+            : await LookAsync(store, server, fault.Service, cancellationToken) is { IsLocal: false });
 
     private bool IsPressed(StoreService service, EndpointHealth endpoint, long now)
     {

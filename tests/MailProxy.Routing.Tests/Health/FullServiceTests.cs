@@ -55,6 +55,15 @@ public sealed class FullServiceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_proxy_that_cannot_try_a_service_neither_blames_it_nor_agrees_with_others()
+    {
+        Fail(StoreService.Pop3, Port.Untried);
+
+        Assert.Null((await JudgeAsync()).Fault);
+        Assert.False(await _monitor.Servers.AgreesAsync(_store, First, new(StoreService.Pop3, Greets: false), CancellationToken.None));
+    }
+
+    [Fact]
     public async Task A_closed_port_is_a_fault_under_any_load()
     {
         Open(Fail(StoreService.Imap, Port.Drops), 100);

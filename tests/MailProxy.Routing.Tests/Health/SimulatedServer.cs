@@ -15,6 +15,9 @@ internal sealed class SimulatedServer : IStoreProbe, IOpenSessions
         Hangs,
         Drops,
         Refuses,
+
+        /// <summary>The proxy cannot try it.</summary>
+        Untried,
     }
 
     public ConcurrentDictionary<StoreService, Port> Ports { get; } = [];
@@ -43,7 +46,7 @@ internal sealed class SimulatedServer : IStoreProbe, IOpenSessions
             await new TaskCompletionSource().Task.WaitAsync(cancellationToken);
         }
 
-        return port == Port.Greets ? null : new("no greeting", IsRefused: port == Port.Refuses);
+        return port == Port.Greets ? null : new("no greeting", IsRefused: port == Port.Refuses) { IsLocal = port == Port.Untried };
     }
 
     public Func<bool> WatchAnswers(StoreCandidate server) => () => AnswersSessions;

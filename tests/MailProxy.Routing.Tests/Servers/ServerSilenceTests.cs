@@ -79,5 +79,5 @@ public sealed class ServerSilenceTests
     }
 
     private static Task AdvanceUntilAsync(FakeTimeProvider time, Func<bool> isTrue) =>
-        Eventually.TrueAsync(isTrue, between: () => time.Advance(TimeSpan.FromMilliseconds(50)), within: TimeSpan.FromSeconds(20));
+        Eventually.TrueAsync(isTrue, between: () => time.Advance(TimeSpan.FromMilliseconds(50)));
 }

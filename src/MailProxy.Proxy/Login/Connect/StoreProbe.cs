@@ -7,6 +7,9 @@ namespace MailProxy.Proxy.Login.Connect;
 /// <param name="stores">Has the source addresses. Null for relays.</param>
 internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls, string hostName, StoreLegOptions? stores = null) : IStoreProbe
 {
+    // Above the resolver's usual wait for a new answer.
+    private static readonly TimeSpan SlowLookup = TimeSpan.FromMilliseconds(300);
+
     /// <summary>The account with which the test logs in at a relay; null for none.</summary>
     public MasterAccount? Account { get; init; }
 
@@ -16,6 +19,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
     public async Task<ProbeProblem?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
     {
         IReadOnlyList<EndPoint> addresses;
+        var began = TimeProvider.System.GetTimestamp();
         try
         {
             addresses = await StoreResolver.ResolveAsync(endpoint, cancellationToken);
@@ -24,6 +28,8 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         {
             return new(exception is SocketException ? exception.Message : $"the DNS has not answered for {endpoint.Address}") { IsLocal = true };
         }
+
+        var wasLookupSlow = endpoint.Literal is null && TimeProvider.System.GetElapsedTime(began) >= SlowLookup;
 
         // All addresses are probed at once, so that a silent one does not use up the time of the others.
         using var needless = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -43,6 +49,11 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         if (works)
         {
             return null;
+        }
+
+        if (wasLookupSlow && cancellationToken.IsCancellationRequested)
+        {
+            return new($"the DNS has left too little time to try {endpoint.Address}") { IsLocal = true };
         }
 
         // The weakest evidence counts: a refusal at one address does not make the failure at another definite.

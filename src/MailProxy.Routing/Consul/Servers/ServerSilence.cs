@@ -70,7 +70,7 @@ internal sealed class ServerSilence(
                 var (report, isInDoubt) = await ExamineAsync(store, server, examination, stop);
                 failingSince = report is null ? null : failingSince ?? time.GetTimestamp();
                 var isEarly = failingSince is { } since && time.GetElapsedTime(since) < FailoverDelay;
-                if (isEarly && said is null && !book.IsGone(store, server))
+                if (isEarly && said is null && !book.IsGone(store, server) && !await HasAnotherReportedAsync(store, server, stop))
                 {
                     (report, isInDoubt) = (null, true);
                 }
@@ -198,8 +198,7 @@ internal sealed class ServerSilence(
     {
         foreach (var (other, report) in book.SilencesOf(store, server))
         {
-            if (other != node && report is { Fault: not null, IsSecondHand: false }
-                && (await consul.Kv.GetAsync(keys.Proxies + other, default, stop)).Value?.Session is not null)
+            if (other != node && report is { Fault: not null, IsSecondHand: false } && await IsRunningAsync(other, stop))
             {
                 return report;
             }
@@ -207,6 +206,23 @@ internal sealed class ServerSilence(
 
         return null;
     }
+
+    // An idle proxy learns of a failure only by such a report, which has been delayed already.
+    private async Task<bool> HasAnotherReportedAsync(string store, string server, CancellationToken stop)
+    {
+        foreach (var other in book.SilencesOf(store, server).Keys)
+        {
+            if (other != node && await IsRunningAsync(other, stop))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private async Task<bool> IsRunningAsync(string other, CancellationToken stop) =>
+        (await consul.Kv.GetAsync(keys.Proxies + other, default, stop)).Value?.Session is not null;
 
     private async Task SayAsync(string store, string server, SilenceDocument report, CancellationToken stop) =>
         await consul.Kv.PutAsync(keys.Silence(store, server, node), JsonSerializer.SerializeToUtf8Bytes(report, RoutingJson.Default.SilenceDocument), stop);
