@@ -97,6 +97,20 @@ public sealed class SaveAndVerifyTests
     }
 
     [Fact]
+    public async Task A_move_back_repairs_a_purged_maildirs_inbox_again_if_the_first_repair_has_not_held()
+    {
+        await using var rig = await StartAsync(Kind.Maildir, Kind.Mdbox);
+        await rig.DoAsync(Move with { Purge = true });
+        var isSpoilt = false;
+        rig.Before(["old doveadm fsDelete", "old doveadm sync", "old doveadm backup"], () => isSpoilt = rig.Old.Expunge(Alice, 1));
+
+        await rig.DoAsync(Move with { Store = "old" });
+
+        Assert.True(isSpoilt);
+        Assert.Equal("a b", rig.Old.Bodies(Alice));
+    }
+
+    [Fact]
     public async Task A_purge_that_refuses_leaves_no_file()
     {
         await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);

@@ -88,7 +88,7 @@ internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideW
     }
 
     /// <summary>Lets a Dovecot log in at another store, to copy a folder whose name and GUID neither has.</summary>
-    public static Task<DoveadmAnswer> TryPathAsync(Account target, string destination, CancellationToken stop)
+    public static Task<DoveadmAnswer> TryPathAsync(Account target, string destination, int stallSeconds, CancellationToken stop)
     {
         var guid = $"{Guid.NewGuid():N}";
         JsonObject parameters = new()
@@ -97,6 +97,7 @@ internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideW
             ["reverseSync"] = true,
             ["mailbox"] = $"{Probes.Name}-{guid}",
             ["mailboxGuid"] = guid,
+            ["timeout"] = stallSeconds,
             ["destination"] = new JsonArray(destination),
         };
         return Deletions.SyncAsync(target.Doveadm!, parameters, requireRight: null, stop);

@@ -70,7 +70,14 @@ internal sealed class DovecotFitness(Account source, Account target, Doveadm dov
         string why;
         try
         {
-            var answer = await DeletionGate.TryPathAsync(target, DovecotMirror.DestinationOf(source), stop);
+            var destination = DovecotMirror.DestinationOf(source);
+            var answer = await DeletionGate.TryPathAsync(target, destination, DovecotMirror.FirstStallSeconds, stop);
+            if (answer.Exit is not (0 or DovecotMirror.RunAgain))
+            {
+                // It can stall like any pass.
+                answer = await DeletionGate.TryPathAsync(target, destination, DovecotMirror.FirstStallSeconds, stop);
+            }
+
             if (answer.Exit is 0 or DovecotMirror.RunAgain)
             {
                 return;

@@ -16,7 +16,7 @@ internal sealed class DovecotMirror(
     private const int Attempts = 4;
 
     // With TLS, about one of 300 passes of Dovecot 2.3 stalls for good. Dovecot waits 600 s by default, which a store that indexes a large folder may need.
-    private const int FirstStallSeconds = 20;
+    public const int FirstStallSeconds = 20;
     private const int StallSeconds = 600;
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(2);
@@ -35,7 +35,6 @@ internal sealed class DovecotMirror(
     {
         var began = time.GetTimestamp();
         var attempt = 1;
-        var hasRepaired = false;
         var review = await check.PrepareAsync(followsPass: false, stop);
         while (true)
         {
@@ -74,9 +73,9 @@ internal sealed class DovecotMirror(
                 continue;
             }
 
-            if (exit == CannotDelete && !hasRepaired && await TryRepairInboxAsync(review, hasInbox, isLast ? null : progress, stop))
+            // On a busy server, one repair is not always enough.
+            if (exit == CannotDelete && attempt < Attempts && await TryRepairInboxAsync(review, hasInbox, isLast ? null : progress, stop))
             {
-                hasRepaired = true;
                 review = hasInbox ? await check.PrepareAsync(followsPass: false, stop) : review;
             }
             else if (attempt >= Attempts)
