@@ -64,6 +64,18 @@ public sealed class DovecotSpansTests
         Assert.Equal(isWrong, ServingSpans.Contradictions(first.Concat(second)).Any());
     }
 
+    [Theory]
+    [InlineData(41, "", false)]
+    [InlineData(42, "", true)]
+    [InlineData(41, "logged", true)]
+    public void A_sample_ends_a_session_only_if_its_connection_is_gone_and_the_log_has_no_end(int connected, string end, bool isWrong)
+    {
+        var log = Login("imap", User, "a", 10) + (end.Length > 0 ? End("imap", User, "a", 18) : "");
+        var first = DovecotSpans.Of("mail-1", [new ChaosRun(log, null)], [], [new(11, new HashSet<int> { connected })]);
+        var second = Read("mail-2", Login("imap", User, "b", 16) + End("imap", User, "b", 20));
+        Assert.Equal(isWrong, ServingSpans.Contradictions(first.Concat(second)).Any());
+    }
+
     [Fact]
     public void The_end_of_a_session_may_be_logged_before_its_beginning()
     {
@@ -78,8 +90,8 @@ public sealed class DovecotSpansTests
         Assert.Equal(("imap session a", 15.0), (Assert.Single(spans).What, spans[0].Until));
     }
 
-    private static IEnumerable<ServingSpan> Read(string server, string log, double? killed = null, ServerFreeze[]? freezes = null) =>
-        DovecotSpans.Of(server, [new ChaosRun(log, killed)], freezes ?? []);
+    private static IEnumerable<ServingSpan> Read(string server, string log, double? killed = null, OpenConnections[]? freezes = null) =>
+        DovecotSpans.Of(server, [new ChaosRun(log, killed)], freezes ?? [], []);
 
     private static string Login(string protocol, string user, string session, double at) =>
         Line(at, $"{protocol}-login: Info: Login: user=<{user}>, mpid=42, session=<{session}>");

@@ -16,7 +16,9 @@ internal static partial class DovecotSpans
     /// <summary>
     /// Returns the spans from all runs of a server. Lines logged after a kill are ignored, because their writers could no longer touch a mailbox.
     /// </summary>
-    public static IReadOnlyList<ServingSpan> Of(string server, IEnumerable<ChaosRun> runs, IReadOnlyList<ServerFreeze> freezes)
+    /// <param name="samples">Taken during the whole run. They count only for sessions whose end is not in the log.</param>
+    public static IReadOnlyList<ServingSpan> Of(
+        string server, IEnumerable<ChaosRun> runs, IReadOnlyList<OpenConnections> freezes, IReadOnlyList<OpenConnections> samples)
     {
         var spans = new List<ServingSpan>();
         var processes = new Dictionary<string, int>(StringComparer.Ordinal);
@@ -63,18 +65,20 @@ internal static partial class DovecotSpans
                 }
             }
 
-            spans.AddRange(open.Values.Select(left =>
-                new ServingSpan(server, left.User, left.What, left.From, end, IsInstant: false, IsKilled: run.Killed is not null)));
+            foreach (var (user, what, from) in open.Values)
+            {
+                var unended = new ServingSpan(server, user, what, from, end, IsInstant: false, IsKilled: run.Killed is not null);
+                spans.Add(EndIfClosed(unended, processes[what], samples));
+            }
         }
 
         return spans.ConvertAll(span => span.IsInstant ? span : EndIfClosed(span, processes[span.What], freezes));
     }
 
-    // Dovecot closes the connection before it logs the end. A process that is frozen in between logs it late, or never.
-    private static ServingSpan EndIfClosed(ServingSpan span, int process, IReadOnlyList<ServerFreeze> freezes)
+    // Dovecot closes the connection before it logs the end. A process that is frozen or blocked in between logs it late, or never.
+    private static ServingSpan EndIfClosed(ServingSpan span, int process, IReadOnlyList<OpenConnections> looks)
     {
-        var closed = freezes.FirstOrDefault(
-            freeze => freeze.At > span.From && freeze.At < span.Until && !freeze.Connected.Contains(process));
+        var closed = looks.FirstOrDefault(look => look.At > span.From && look.At < span.Until && !look.Connected.Contains(process));
         if (closed is null)
         {
             return span;

@@ -14,7 +14,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly List<ChaosRun> _runs = [];
-    private readonly List<ServerFreeze> _freezes = [];
+    private readonly List<OpenConnections> _freezes = [];
     private readonly Lock _lock = new();
     private Task _guarding = Task.CompletedTask;
     private WatchedProcess? _process;
@@ -38,7 +38,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
         }
     }
 
-    public IReadOnlyList<ServerFreeze> Freezes => _freezes;
+    public IReadOnlyList<OpenConnections> Freezes => _freezes;
 
     public bool IsRunning
     {
@@ -94,7 +94,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
             {
                 using var thaw = Process.Start("pkill", ["-CONT", "-g", _process.Id.ToString(CultureInfo.InvariantCulture), "-f", "^dovecot/log"]);
                 thaw.WaitForExit();
-                _freezes.Add(ServerFreeze.Look(at));
+                _freezes.Add(OpenConnections.Look(at));
             }
         }
     }

@@ -17,7 +17,7 @@ internal static partial class ServerChaosRunner
         await cluster.StartAsync(size.Users);
         var users = Enumerable.Range(0, size.Users).Select(number => new ChaosUser(number, journal)).ToList();
         journal.Note("", "the cluster serves");
-        await ServeAsync(size, cluster, users, dice, journal);
+        var samples = await ServeAsync(size, cluster, users, dice, journal);
         journal.Note("", "all is quiet");
         await new StandingMoves(cluster.Consul, new ChaosOperator(cluster.OperatorFile, journal), users, journal).SettleAsync();
         await SettleAsync(cluster, journal);
@@ -27,7 +27,7 @@ internal static partial class ServerChaosRunner
             await visits.CheckAsync(user);
         }
 
-        var spans = cluster.Servers.SelectMany(server => DovecotSpans.Of(server.Name, server.Runs, server.Freezes)).ToList();
+        var spans = cluster.Servers.SelectMany(server => DovecotSpans.Of(server.Name, server.Runs, server.Freezes, samples)).ToList();
         if (spans.TrueForAll(span => span.IsInstant))
         {
             journal.Violate("", "no session was found in the servers' logs");
@@ -35,7 +35,8 @@ internal static partial class ServerChaosRunner
 
         foreach (var (first, second) in ServingSpans.Contradictions(spans))
         {
-            journal.Violate(first.User, string.Create(CultureInfo.InvariantCulture, $"two servers served at once: {first} and {second}"));
+            var lines = string.Join('\n', LinesAbout(cluster, first).Concat(LinesAbout(cluster, second)));
+            journal.Violate(first.User, string.Create(CultureInfo.InvariantCulture, $"two servers served at once: {first} and {second}\n{lines}"));
         }
 
         NoteErrors(cluster, journal);
@@ -73,11 +74,13 @@ internal static partial class ServerChaosRunner
         }
     }
 
-    private static async Task ServeAsync(
+    private static async Task<IReadOnlyList<OpenConnections>> ServeAsync(
         ServerChaosSize size, ServerCluster cluster, IReadOnlyList<ChaosUser> users, ChaosDice dice, ChaosJournal journal)
     {
         using var stop = new CancellationTokenSource();
         using var stopFaults = new CancellationTokenSource(size.Lasts);
+        using var stopSamples = new CancellationTokenSource();
+        var sampling = OpenConnections.SampleAsync(stopSamples.Token);
         var traffic = users.SelectMany<ChaosUser, Task>(user =>
             [
                 new ImapVisits(cluster, user, dice, journal, size.Pause, appends: false).RunAsync(stop.Token),
@@ -92,6 +95,19 @@ internal static partial class ServerChaosRunner
             new ServerOperator(cluster, users, dice, journal, size).RunAsync(stopFaults.Token));
         await stop.CancelAsync();
         await Task.WhenAll(traffic);
+        await stopSamples.CancelAsync();
+        return await sampling;
+    }
+
+    // A proxy and a Dovecot know a session by the same id, which is the last word of the span's description.
+    private static IEnumerable<string> LinesAbout(ServerCluster cluster, ServingSpan span)
+    {
+        var session = span.What.Split(' ')[^1];
+        return from log in Logs(cluster)
+               from run in log.Runs
+               from line in run.Output.Split('\n')
+               where line.Contains(session, StringComparison.Ordinal)
+               select $"{log.Name}: {line}";
     }
 
     // A dying server may cause warnings in the proxies' logs, but never errors. In Dovecot's logs, lines about corrupt indexes and mailboxes count as errors.
