@@ -31,6 +31,15 @@ public sealed class ProblemListTests
     }
 
     [Fact]
+    public void No_remedy_advises_a_forced_switch_before_the_isolation_of_silent_proxies()
+    {
+        var remedies = ProblemKinds.ByName.Values.Select(kind => kind.Remedy)
+            .Where(remedy => remedy.Contains("servers switch", StringComparison.Ordinal) && remedy.Contains("--force", StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(remedies);
+        Assert.All(remedies, remedy => Assert.Matches("isolate each proxy that does not answer.*--force", remedy));
+    }
+
+    [Fact]
     public void A_problem_says_who_sees_it_and_when_it_was_first_seen()
     {
         var down = ProblemKinds.StoreDown.At("a", "refused", Now);

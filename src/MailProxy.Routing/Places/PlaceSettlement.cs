@@ -47,7 +47,7 @@ internal static class PlaceSettlement
         // Sessions on a dead server do not matter, because the server does no more work for them. A server in the state Leaving counts as dead if it does not
         // answer this proxy. The exception is a server that is to be fenced (kept from writing): it might just be frozen, and could still finish its work.
         if ((server.Length > 0 && index == PlaceTable.None) || state == ServerState.Gone
-            || (state == ServerState.Leaving && table.Servers[index].Fence == 0 && isSilent))
+            || (state == ServerState.Leaving && isSilent && !AwaitsFence(table, table.Servers[index])))
         {
             return true;
         }
@@ -72,4 +72,9 @@ internal static class PlaceSettlement
 
         return (state == ServerState.Up || uses(PlaceUses.Pinned) == 0) && (state == ServerState.Leaving || uses(PlaceUses.Away) == 0);
     }
+
+    /// <summary>True if the proxies that had sessions at a failed server confirm only after its fence has succeeded.</summary>
+    /// <remarks>Only a store with a standby can have a forced switch. Its servers share no files, so an operator may do without the fence.</remarks>
+    public static bool AwaitsFence(PlaceTable table, PlaceServer server) =>
+        server.Fence > 0 && !table.Servers.Any(other => other.Switch == SwitchOrder.Forced);
 }

@@ -24,6 +24,9 @@ internal sealed class ServerCluster : IAsyncDisposable
 
     public ScriptedServerProbe Probe { get; } = new();
 
+    /// <summary>The proxies' fence program.</summary>
+    public string Fence { get; init; } = "";
+
     public ClusterAdmin Admin => field ??= new(Cluster.Options, TimeProvider.System);
 
     /// <param name="servers">The numbers of the servers. The default is 1 and 2.</param>
@@ -35,9 +38,9 @@ internal sealed class ServerCluster : IAsyncDisposable
     }
 
     /// <summary>Starts proxy-1, and the server mail-1 with the standby mail-2, which has caught up.</summary>
-    public static async Task<(ServerCluster Cluster, RoutingService Proxy)> StartWithStandbyAsync()
+    public static async Task<(ServerCluster Cluster, RoutingService Proxy)> StartWithStandbyAsync(string fence = "")
     {
-        var cluster = new ServerCluster(await RunningCluster.StartAsync());
+        var cluster = new ServerCluster(await RunningCluster.StartAsync()) { Fence = fence };
         foreach (var (number, role) in new[] { (1, "serving"), (2, "standby") })
         {
             var service = new { ID = Store, Service = "mail-store", Meta = new { imap = "143", spread = "standby", role } };
@@ -86,11 +89,13 @@ internal sealed class ServerCluster : IAsyncDisposable
         Check = new { Name = "alive", Status = HealthStatus.Passing },
     });
 
-    public async Task<RoutingService> ProxyAsync(string name, IServerProbe? probe = null, Func<string, IEnumerable<UncountedUse>>? uncounted = null)
+    public async Task<RoutingService> ProxyAsync(
+        string name, IServerProbe? probe = null, Func<string, IEnumerable<UncountedUse>>? uncounted = null, bool servesUsers = true)
     {
         var proxy = new RoutingService(Cluster.Options, Cluster.Log, TimeProvider.System);
-        proxy.TakePart(new MoveParticipation(name, "1"), new ScriptedPresence());
-        proxy.KeepOnOneServer(name, new ServerOptions { PlacesPerSecond = 4096 }, new RoutingSnapshotOptions(), probe ?? Probe, uncounted ?? (_ => []));
+        proxy.TakePart(new MoveParticipation(name, "1") { ServesUsers = () => servesUsers }, new ScriptedPresence());
+        var servers = new ServerOptions { PlacesPerSecond = 4096, Fence = Fence };
+        proxy.KeepOnOneServer(name, servers, new RoutingSnapshotOptions(), probe ?? Probe, uncounted ?? (_ => []));
         _proxies.Add(proxy);
         proxy.Start();
         await proxy.ReadyAsync(CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(20));

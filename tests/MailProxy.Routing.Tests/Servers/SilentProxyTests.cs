@@ -22,6 +22,21 @@ public sealed class SilentProxyTests
         await cluster.TableAsync(table => table.Serving!.Name == "mail-2");
     }
 
+    [Fact]
+    public async Task A_node_that_serves_nobody_has_no_vote()
+    {
+        var (cluster, proxy) = await ServerCluster.StartWithStandbyAsync();
+        await using var running = cluster;
+        await ServerCluster.ServerOfAsync(proxy, "alice@example.org");
+        await cluster.ProxyAsync("operations-1", new ScriptedServerProbe { IsInTrouble = true }, servesUsers: false);
+        await Eventually.TrueAsync(async () => (await cluster.Admin.Servers.MembersAsync(None)).GetValueOrDefault("operations-1"));
+
+        cluster.Probe.Silence("mail-1");
+        proxy.Router.ServerFailed(proxy.Router.Route("alice@example.org", Store).Store!);
+
+        await cluster.TableAsync(table => table.Serving!.Name == "mail-2");
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public async Task A_failover_waits_for_a_silent_proxy_until_it_is_forgotten(bool isMember)
     {
@@ -40,7 +55,7 @@ public sealed class SilentProxyTests
     public async Task A_waiting_failover_names_the_proxy_and_the_command_and_a_waiver_ends_the_wait(bool isMember)
     {
         await using var cluster = await LoseSiteAsync("{}", isMember);
-        await cluster.Cluster.Log.WaitForWarningAsync($"its failover waits for these proxies: {Gone}.");
+        await cluster.Cluster.Log.WaitForWarningAsync($"Its failover waits for these proxies: {Gone}.");
         var wait = Assert.Single((await cluster.Admin.Servers.ListAsync(None))[0].Waits);
         Assert.EndsWith($"isolate them. Then run: mailproxy servers switch {Store} mail-2 --force", wait.Why, StringComparison.Ordinal);
 

@@ -1,5 +1,6 @@
 using MailProxy.Routing.Consul.Registration;
 using MailProxy.Routing.Consul.Servers;
+using MailProxy.Routing.Places;
 
 namespace MailProxy.Routing.Consul.Membership;
 
@@ -19,6 +20,7 @@ internal sealed class Roster
             .ToDictionary(pair => pair.Key[keys.Known.Length..], LiveProxies.Read, StringComparer.Ordinal);
         var memberKeys = members.ToDictionary(pair => pair.Key[keys.Members.Length..], MemberDocument.Read, StringComparer.Ordinal);
         Running = reports.Keys.ToHashSet(StringComparer.Ordinal);
+        Voters = VotersOf(reports);
         Forgotten = known.Where(one => one.Value?.IsForgotten == true).Select(one => one.Key).ToHashSet(StringComparer.Ordinal);
         Registered = services.GroupBy(instance => instance.Service.Id).ToDictionary(
             same => same.Key, same => same.Any(instance => instance.Checks.All(check => check.Status != HealthStatus.Critical)));
@@ -38,6 +40,9 @@ internal sealed class Roster
 
     /// <summary>The nodes that have a session in Consul.</summary>
     public IReadOnlySet<string> Running { get; }
+
+    /// <inheritdoc cref="VotersOf"/>
+    public IReadOnlySet<string> Voters { get; }
 
     /// <summary>The proxies that Consul has as a service. The value is true if the checks pass.</summary>
     public IReadOnlyDictionary<string, bool> Registered { get; }
@@ -60,6 +65,20 @@ internal sealed class Roster
     /// <summary>Returns the reports of the running nodes. A key without a session came from a backup, or was written by hand.</summary>
     public static Dictionary<string, ProxyDocument?> RunningIn(ConsulKeys keys, IEnumerable<KvPair> proxies) => proxies
         .Where(pair => pair.Session is not null).ToDictionary(pair => pair.Key[keys.Proxies.Length..], LiveProxies.Read, StringComparer.Ordinal);
+
+    /// <summary>The running nodes of which most must agree that a server has failed. Those that serve nobody vote only if no other runs.</summary>
+    public static HashSet<string> VotersOf(Dictionary<string, ProxyDocument?> reports)
+    {
+        var serving = reports.Where(report => report.Value?.ServesNobody != true).Select(report => report.Key).ToList();
+        return new(serving.Count > 0 ? serving : reports.Keys, StringComparer.Ordinal);
+    }
+
+    /// <summary>Returns those proxies of <see cref="EpochsOf"/> that have not confirmed this epoch, in the order of their names.</summary>
+    public List<UnconfirmedProxy> Unconfirmed(IReadOnlyDictionary<string, long> epochs, long epoch) =>
+    [
+        .. epochs.Where(one => one.Value < epoch).Select(one => one.Key).Order(StringComparer.Ordinal)
+            .Select(node => new UnconfirmedProxy(node, Running.Contains(node))),
+    ];
 
     /// <summary>Returns the proxies that must confirm a change of a store's servers, each with the epoch that it has confirmed.</summary>
     /// <param name="areAllOnOne">

@@ -111,7 +111,7 @@ internal sealed class PlaceCoordinator(
         if (StoppedIn(reported, store.Id).Count > 0)
         {
             // The reports of a minority must neither stop a takeover nor call an operator.
-            reported = WithMajority(scene, store.Id, await LiveAsync(cancellationToken));
+            reported = WithMajority(scene, store.Id, await VotersAsync(cancellationToken));
         }
 
         var waits = known is null ? [] : FailoverWait.Of(store.Id, known.Table, standing.Overdue);
@@ -144,10 +144,9 @@ internal sealed class PlaceCoordinator(
 
         // Nodes that serve nobody can change the table even if no proxy runs.
         epochs.TryAdd(member.Node, member.Confirmed(store.Id));
-        bool IsOverdue(string node) => scene.Age >= (roster.Running.Contains(node) ? ReportRunningAfter : ReportSilentAfter);
-        var unconfirmed = epochs.Where(one => one.Value < known?.Table.Epoch).Select(one => one.Key);
-        _standings[store.Id].Overdue = [.. unconfirmed.Where(IsOverdue).Order(StringComparer.Ordinal)];
-        scene = WithMajority(scene with { Members = epochs }, store.Id, roster.Running);
+        bool IsOverdue(UnconfirmedProxy proxy) => scene.Age >= (proxy.IsRunning ? ReportRunningAfter : ReportSilentAfter);
+        _standings[store.Id].Overdue = [.. roster.Unconfirmed(epochs, known?.Table.Epoch ?? 0).Where(IsOverdue)];
+        scene = WithMajority(scene with { Members = epochs }, store.Id, roster.Voters);
         var missing = roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node).ToList();
         var older = missing.Concat(roster.Entries.Where(entry => entry.Member is { KnowsSpreads: false }).Select(entry => entry.Node)).ToList();
         scene = scene with { HasOlderProxies = older.Count > 0 };
@@ -176,7 +175,7 @@ internal sealed class PlaceCoordinator(
             case PlaceStepKind.Command:
                 foreach (var server in step.Servers!)
                 {
-                    Run(server.State == ServerState.Leaving ? ("fence", store.Id, server.Name, server.Fence) : ("lift", store.Id, server.Name, server.Lift), cancellationToken);
+                    Run(CommandFor(store.Id, server), cancellationToken);
                 }
 
                 foreach (var call in step.Calls)
@@ -199,8 +198,8 @@ internal sealed class PlaceCoordinator(
         return null;
     }
 
-    private async Task<HashSet<string>> LiveAsync(CancellationToken cancellationToken) =>
-        [.. Roster.RunningIn(keys, (await consul.Kv.ListAsync(keys.Proxies, default, cancellationToken)).Value).Keys];
+    private async Task<HashSet<string>> VotersAsync(CancellationToken cancellationToken) =>
+        Roster.VotersOf(Roster.RunningIn(keys, (await consul.Kv.ListAsync(keys.Proxies, default, cancellationToken)).Value));
 
     private static List<StoppedTakeover> StoppedIn(PlaceScene scene, string store) => scene.Table is not { } table ? [] :
     [
@@ -245,8 +244,8 @@ internal sealed class PlaceCoordinator(
         };
     }
 
-    private PlaceScene WithMajority(PlaceScene scene, string store, IReadOnlySet<string> live) =>
-        WithSilences(scene, store, live.Contains, least: (live.Count / 2) + 1);
+    private PlaceScene WithMajority(PlaceScene scene, string store, IReadOnlySet<string> voters) =>
+        WithSilences(scene, store, voters.Contains, least: (voters.Count / 2) + 1);
 
     // A server is silent if enough of the proxies that count cannot log in there. The newest of their reports says what is wrong.
     private PlaceScene WithSilences(PlaceScene scene, string store, Func<string, bool> counts, int least = 1)
@@ -283,6 +282,9 @@ internal sealed class PlaceCoordinator(
                 .Select(command => (command.Key.Server, command.Key.Epoch)),
         ];
 
+    private static (string What, string Store, string Server, long Epoch) CommandFor(string store, PlaceServer server) =>
+        server.State == ServerState.Leaving ? ("fence", store, server.Name, server.Fence) : ("lift", store, server.Name, server.Lift);
+
     private void Run((string What, string Store, string Server, long Epoch) command, CancellationToken cancellationToken)
     {
         var (what, store, name, epoch) = command;
@@ -301,7 +303,7 @@ internal sealed class PlaceCoordinator(
                     await Task.Delay(pause, time, cancellationToken);
                     pause = 2 * pause < LongestPause ? 2 * pause : LongestPause;
                     var servers = book.Tables.GetValueOrDefault(store)?.Table.Servers ?? [];
-                    if (!servers.Any(server => server.Name == name && (server.Fence == epoch || server.Lift == epoch)))
+                    if (!servers.Any(server => CommandFor(store, server) == command))
                     {
                         // The newest table no longer needs this fence command, so stop retrying.
                         return;
@@ -361,7 +363,7 @@ internal sealed class PlaceCoordinator(
         public long BatchSince { get; } = before is null || (isChanging && !before.IsChanging) ? since : before.BatchSince;
 
         /// <summary>The proxies that should have confirmed this table when this proxy last looked.</summary>
-        public IReadOnlyList<string> Overdue { get; set; } = [];
+        public IReadOnlyList<UnconfirmedProxy> Overdue { get; set; } = [];
 
         public long? DueSince { get; set; }
 

@@ -33,12 +33,13 @@ public sealed class ServerAdmin
 
             var hasSeveral = group.Count() > 1 || group.Any(instance => instance.Spread != ServerSpread.One);
             var epochs = roster.EpochsOf(group.Key, areAllOnOne: hasSeveral && table?.AreAllOnOne == true);
-            List<string> unconfirmed = [.. epochs.Where(one => one.Value < (table?.Epoch ?? 0)).Select(one => one.Key).Order(StringComparer.Ordinal)];
+            var unconfirmed = roster.Unconfirmed(epochs, table?.Epoch ?? 0);
             listings[group.Key] = new ServerListing(
                 group.Key, group.First().IsSpreadFree, table?.Epoch, [.. Servers(table, [.. group])],
-                [.. roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node)], unconfirmed)
+                [.. roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node)],
+                [.. unconfirmed.Select(proxy => proxy.Node)])
             {
-                Waits = table is null ? [] : FailoverWait.Of(group.Key, table, [.. unconfirmed.Except(roster.Running)]),
+                Waits = table is null ? [] : FailoverWait.Of(group.Key, table, [.. unconfirmed.Where(proxy => !proxy.IsRunning)]),
                 Lost = [.. epochs.Keys.Except(roster.Running).Order(StringComparer.Ordinal)],
                 Spread = table?.Spread ?? group.Max(instance => instance.Spread),
                 IsOutdated = roster.Entries.Any(entry => entry.EpochOf(group.Key) > (table?.Epoch ?? 0)),
