@@ -84,6 +84,7 @@ nav:
           - dovecot-2.4.md
           - shared-storage.md
           - standby.md
+          - two-sites.md
       - The reference store:
           - Engines: store-engines.md
           - Backup and quota: store-care.md
@@ -114,6 +115,7 @@ nav:
       - develop/moves.md
       - develop/store-recovery.md
       - develop/mistakes.md
+      - develop/two-sites.md
       - develop/decisions.md
       - repository/bench/README.md
       - repository/SECURITY.md

@@ -25,6 +25,7 @@ jobs:
           - chaos/dovecot-chaos
           - chaos/server-chaos
           - chaos/pair-chaos
+          - chaos/two-sites
           - chaos/store-damage
           - chaos/store-kills
           - chaos/night

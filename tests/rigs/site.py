@@ -38,6 +38,7 @@ class Site:
             raise SystemExit(f"{folder} is not empty. A site needs a new folder, since it overwrites files as root.")
         self.addresses: dict[str, str] = {}
         self.dns_records: dict[str, str] = {}
+        self.dns_failure: dns.Failure | None = None
         self.processes: dict[str, processes.Process] = {}
         self.cleanup = contextlib.ExitStack()
 
@@ -50,7 +51,7 @@ class Site:
         certificates.issue(self.folder / "client", MASTER_USER, f"DNS:{MASTER_USER}", authority=authority, days=days)
         self.write("master.password", MASTER_PASSWORD, 0o600)
         self.write("doveadm.password", "password-of-doveadm", 0o600)
-        self.cleanup.enter_context(dns.serving(self.own_address, self.dns_records))
+        self.cleanup.enter_context(dns.serving(self.own_address, self.dns_records, lambda: self.dns_failure))
 
     def close(self) -> None:
         for name in reversed(list(self.processes)):
