@@ -53,6 +53,7 @@ def proxy_settings(host: Host, folder: Path, has_fence: bool) -> dict[str, Any]:
         **json.loads(f"{{{of_page}}}"),
         "Node": {"Name": host.name, "HostName": "mail.example.org", "Address": address},
         "Consul": {"TokenFile": "../proxy.token"},
+        "Rehearsal": "0s",  # All machines share the processors, and many start at once.
         "Directory": {"Provider": "file", "File": {"Path": "../users.json"}},
         "Stores": {"Login": "external", "MasterUser": MASTER_USER, "MasterPasswordFile": "../master.password",
                    "Tls": {"Authorities": "../ca.crt", "ClientCertificate": "../client.crt", "ClientKey": "../client.key"}},

@@ -21,6 +21,10 @@ from .layout import CLIENTS, CLIENTS_ADDRESS, HOSTS, PAGE, names_of
 # As the shipped units do: Restart=on-failure, RestartSec=2.
 _RESTARTING = ["sh", "-c", 'until "$@"; do sleep 2; done', "sh"]
 
+# Eight nodes and many commands share the processors. So they compile nothing a second time, and neither spin nor collect in the background.
+_FRUGAL_RUNTIME = {"DOTNET_TC_CallCounting": "0", "DOTNET_TieredPGO": "0", "DOTNET_EnableWriteXorExecute": "0",
+                   "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit": "0", "DOTNET_gcConcurrent": "0"}
+
 
 class Machines(Site):
     """A machine's files are in the folder with its name. The script must have mounts of its own."""
@@ -120,6 +124,7 @@ class Machines(Site):
         self.write("catch-up", blocks("standby.md", "A server that is behind", "sh")[0], 0o755)
         self.write("fence", blocks(PAGE, "A fence", "sh")[0], 0o755)
         (self.folder / "power").mkdir()
+        os.environ.update(_FRUGAL_RUNTIME)
         os.environ["CONSUL_BINARY"] = consul.binary()
         os.environ["SITE_FOLDER"] = str(self.folder)
         os.environ["PATH"] = f"{self.folder}/bin:{os.environ['PATH']}"

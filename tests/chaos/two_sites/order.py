@@ -22,8 +22,11 @@ _CRITICAL_WITHIN_SECONDS = 60
 _SERVED_WITHIN_SECONDS = 120
 _HOLD_REPORTED_WITHIN_SECONDS = 100  # status reports a hold after 75 s.
 _RECOVERED_WITHIN_SECONDS = 480
-_FRESH_SECONDS = 12  # A user who is served logs in and gets mail at least this often.
+_FRESH_SECONDS = 15  # A user who is served logs in and gets mail at least this often.
+_MONITORING_SECONDS = 12  # The operator looks this often, and all the time when users have been locked out for the next figure.
+_COMPLAINT_SECONDS = 10
 _MOST_AT_ONCE = 3
+_NOT_RECOVERED = ("standby_behind", "server_down", "store_down", "proxy_silent", "no_proxy", "unknown")
 
 
 class Order:
@@ -44,6 +47,7 @@ class Order:
         self._to_move = list(MOVED_USERS)
         self._move: threading.Thread | None = None
         self._advised_at: float | None = None
+        self._looked_at = time.monotonic()
         self._last_summary = ""
         self._judged_logins = 0
 
@@ -59,7 +63,7 @@ class Order:
             if self._dice.random() < 0.25:
                 time.sleep(self._dice.uniform(0, 10))
             else:
-                self._watch(self._dice.uniform(15, 35))
+                self._watch(self._dice.uniform(20, 50))
             self._dice.shuffle(self._active)
             while self._active and (len(self._active) >= _MOST_AT_ONCE or self._dice.random() < 0.5):
                 self._restore_one()
@@ -95,12 +99,15 @@ class Order:
             waiting = self._locked_out()
             if not waiting and time.monotonic() >= until:
                 return
-            machine = self._terminal.find_machine()
-            status = self._look(machine) if machine else None
-            self._judge(status)
-            if machine and status:
-                self._follow(machine, status)
-            time.sleep(1 if waiting else 4)
+            has_complaints = any(seconds > _COMPLAINT_SECONDS for seconds in waiting.values())
+            if has_complaints or time.monotonic() - self._looked_at > _MONITORING_SECONDS:
+                machine = self._terminal.find_machine()
+                status = self._look(machine) if machine else None
+                self._judge(status)
+                if machine and status:
+                    self._follow(machine, status)
+                self._looked_at = time.monotonic()
+            time.sleep(1)
 
     def finish(self) -> None:
         """Restores everything, does what the manual says for the return of a site, and looks for the mail."""
@@ -169,7 +176,7 @@ class Order:
         status = read_status(self._terminal.ask(machine, "mailproxy status --json"))
         if status.summary() != self._last_summary:
             self._last_summary = status.summary()
-            self._journal.note(f"status at {machine} is {status.summary()}")
+            self._journal.note(f"status at {machine} is {status.summary()}\n{status.details()}".strip())
         return status
 
     def _judge(self, status: Status | None) -> None:
@@ -193,7 +200,7 @@ class Order:
     def _follow(self, machine: str, status: Status) -> None:
         waiting = self._locked_out()
         switch = status.forced_switch()
-        if switch and DOVECOT_USER in waiting and self._force(machine, switch):
+        if switch and self._force(machine, switch):
             return
         if status.has("users_held") and self._end_holds(machine, [user for user in waiting if user in MOVED_USERS]):
             return
@@ -266,7 +273,7 @@ class Order:
         while True:
             machine = self._terminal.find_machine()
             status = self._look(machine) if machine else None
-            if machine and status and not any(map(status.has, ("standby_behind", "server_down", "store_down", "proxy_silent", "unknown"))):
+            if machine and status and not any(map(status.has, _NOT_RECOVERED)):
                 return machine
             if time.monotonic() > deadline:
                 raise Fault(f"everything is restored, but the sites do not recover:\n{status.details() if status else 'Consul has no leader.'}")

@@ -50,7 +50,8 @@ class Terminal:
     def run(self, machine: str, line: str) -> Answer:
         self._journal.note(f"{machine}$ {line.strip()}")
         answer = self.ask(machine, line)
-        said = "".join(f"\n{'':20}{text}" for text in f"{answer.notes}\n{answer.output}".strip().splitlines()[-12:])
+        last_lines = f"{answer.notes}\n{answer.output}".strip().splitlines()[-3 if answer.exit_code == 0 else -12:]
+        said = "".join(f"\n{'':20}{text}" for text in last_lines)
         self._journal.note(f"exit code {answer.exit_code} of '{line.strip()}'{said}")
         return answer
 

@@ -54,10 +54,10 @@ class Users:
 
     def start(self) -> None:
         for user, address in itertools.product(USERS, addresses_of("balancer")):
-            pause = 1 if user in (DOVECOT_USER, REFERENCE_USER) else 5
+            pause = 1 if user in (DOVECOT_USER, REFERENCE_USER) else 8
             self._repeat(self._visit, user, address, pause)
             self._repeat(self._stay, user, address, 1)
-            self._repeat(self._deliver, user, address, 5)
+            self._repeat(self._deliver, user, address, 8)
 
     def close(self) -> None:
         self._stop.set()
