@@ -1,10 +1,12 @@
 """The events of one order."""
 import time
+from collections import Counter
 from pathlib import Path
 
 
 class Journal:
     def __init__(self, file: Path, is_verbose: bool) -> None:
+        self.counts: Counter[str] = Counter()
         self._file = file
         self._is_verbose = is_verbose
         self._began = time.monotonic()

@@ -11,7 +11,6 @@ _OLDEST_EVIDENCE_SECONDS = 30
 class PowerSwitch:
     def __init__(self, world: World, journal: Journal) -> None:
         self.violations: list[str] = []
-        self.fences = 0
         self._world = world
         self._journal = journal
         self._stop = threading.Event()
@@ -33,7 +32,7 @@ class PowerSwitch:
                 request.unlink()
 
     def _fence(self, server: str) -> None:
-        self.fences += 1
+        self._journal.counts["fences"] += 1
         self._journal.note(f"the fence switches {server} off")
         seconds = self._world.seconds_reached(server)
         if seconds > _OLDEST_EVIDENCE_SECONDS:

@@ -24,13 +24,13 @@ class Terminal:
     def __init__(self, world: World, journal: Journal) -> None:
         self._world = world
         self._journal = journal
-        self._machine = names_of("control")[0]
+        self.machine = names_of("control")[0]  # Where a leader was found last.
 
     def find_machine(self) -> str | None:
         """Returns an operations node whose Consul has a leader. The one that was used last is tried first."""
-        for name in sorted(names_of("control"), key=lambda name: name != self._machine):
+        for name in sorted(names_of("control"), key=lambda name: name != self.machine):
             if self._world.has_quorum(name) and self.ask(name, "timeout 3 consul kv get -keys mailproxy/").exit_code == 0:
-                self._machine = name
+                self.machine = name
                 return name
         return None
 

@@ -66,6 +66,9 @@ class Users:
         """When the user's last login succeeded, at that store if one is named."""
         return max((stay.first for stay in self.stays if stay.user == user and store in (None, stay.store)), default=float("-inf"))
 
+    def last_store_of(self, user: str) -> str:
+        return next(stay.store for stay in reversed(self.stays) if stay.user == user)
+
     def first_login_after(self, user: str, moment: float) -> float:
         return min(stay.first for stay in self.stays if stay.user == user and stay.first > moment)
 
