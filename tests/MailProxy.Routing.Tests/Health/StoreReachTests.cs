@@ -103,6 +103,21 @@ public sealed class StoreReachTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_proxy_without_Consul_is_ready_as_soon_as_Consul_names_another_server()
+    {
+        var proxy = await StartAsync();
+        proxy.Reaches = [];
+        await _cluster.StopAgentAsync();
+        await proxy.Service.Reach!.TurnAsync(CancellationToken.None);
+        Assert.NotNull(proxy.Service.Isolation);
+
+        await _cluster.StartAgentAgainAsync();
+        await _cluster.Consul.Agent.RegisterServiceAsync(RunningCluster.Store("store-1") with { Address = "127.0.0.2" }, CancellationToken.None);
+
+        await Eventually.TrueAsync(() => proxy.Service.Isolation is null);
+    }
+
+    [Fact]
     public async Task An_answer_from_an_earlier_outage_does_not_count()
     {
         var (cut, _) = await OneCutOffAsync();

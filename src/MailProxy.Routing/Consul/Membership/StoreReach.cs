@@ -16,14 +16,18 @@ internal sealed class StoreReach(
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(5);
 
     private volatile ReachReport? _report;
-    private volatile string? _unreadiness;
+    private volatile Verdict? _verdict;
     private EndpointHealth? _reached;
 
     /// <summary>What this proxy's key must say, or null if there is neither a question nor an answer. An unchanged report stays the same object.</summary>
     public ReachReport? Report => _report;
 
     /// <summary>For /readyz: the reason why this proxy should get no users, or null.</summary>
-    public string? Unreadiness => _unreadiness;
+    /// <remarks>
+    /// A turn can wait 20 s for a lost site. If a failover ends meanwhile, Consul has answered after all, and the verdict must not
+    /// keep the surviving proxies out of the load balancers.
+    /// </remarks>
+    public string? Unreadiness => _verdict is { } verdict && !IsOutdated(verdict) ? verdict.Reason : null;
 
     /// <summary>Runs until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -50,17 +54,23 @@ internal sealed class StoreReach(
         string[] asked = isServing() ? [.. others.Select(other => other.Report.Question).OfType<string>()] : [];
         var mine = _report?.Question;
         var isInDoubt = mine is not null || read is null || health.Down.Count > 0;
-        var reaches = isInDoubt || asked.Length > 0 ? await ReachesAsync(stop) : null;
+        var addresses = isInDoubt || asked.Length > 0 ? ServingAddresses().ToList() : null;
+        var reaches = addresses is null ? null : await ReachesAsync(addresses, stop);
         var question = reaches == false ? mine ?? Guid.NewGuid().ToString("N") : null;
         var answers = reaches == true ? asked : [];
         var witness = question is null ? null : others.Find(other => other.Report.Answers?.Contains(question) == true).Node;
         if (witness is not null)
         {
-            Tell($"this node reaches no store, but {PrintableText.Of(witness)} does: check this node's network and its certificates");
+            Tell(new($"this node reaches no store, but {PrintableText.Of(witness)} does: check this node's network and its certificates"));
+        }
+        else if (reaches == false && read is null)
+        {
+            var known = addresses!.Select(address => address.Endpoint).ToHashSet();
+            Tell(new("this node reaches neither Consul nor a server that has users: check this node's network", known));
         }
         else
         {
-            Tell(reaches == false && read is null ? "this node reaches neither Consul nor a server that has users: check this node's network" : null);
+            Tell(null);
         }
 
         if (question != mine || !answers.SequenceEqual(_report?.Answers ?? []))
@@ -69,18 +79,21 @@ internal sealed class StoreReach(
         }
     }
 
-    private void Tell(string? unreadiness)
+    private bool IsOutdated(Verdict verdict) =>
+        verdict.KnownWithoutConsul is { } known && ServingAddresses().Any(address => !known.Contains(address.Endpoint));
+
+    private void Tell(Verdict? verdict)
     {
-        if (unreadiness is not null && _unreadiness is null)
+        if (verdict is not null && _verdict is null)
         {
-            logger.LogWarning("Not ready: {Reason}", unreadiness);
+            logger.LogWarning("Not ready: {Reason}", verdict.Reason);
         }
-        else if (unreadiness is null && _unreadiness is not null)
+        else if (verdict is null && _verdict is not null)
         {
             logger.LogInformation("The stores no longer keep this node from being ready");
         }
 
-        _unreadiness = unreadiness;
+        _verdict = verdict;
     }
 
     // Returns null if Consul does not answer.
@@ -104,29 +117,37 @@ internal sealed class StoreReach(
         }
     }
 
+    private IEnumerable<Address> ServingAddresses() =>
+        from store in router.Stores
+        where store.State != StoreState.Offline
+        from candidate in store.Candidates
+        where !candidate.IsOut && store.Placement?.MayServe(candidate.Server) != false
+        from service in candidate.Ports.Keys
+        select new Address(store, service, candidate.For(service)!);
+
     // Returns null if no store is in service. Usually one probe is enough: that of the address which worked last.
-    private async Task<bool?> ReachesAsync(CancellationToken stop)
+    private async Task<bool?> ReachesAsync(List<Address> serving, CancellationToken stop)
     {
-        var inService = router.Stores.Where(store => store.State != StoreState.Offline).ToList();
-        var addresses = (
-            from store in inService
-            from candidate in store.Candidates
-            where !candidate.IsOut && store.Placement?.MayServe(candidate.Server) != false
-            from service in candidate.Ports.Keys
-            let endpoint = candidate.For(service)!
-            orderby endpoint.IsDown, endpoint != _reached, Random.Shared.Next()
-            select (store, service, endpoint)).Take(Sample).ToList();
-        if (addresses.Count == 0)
+        if (serving.Count == 0)
         {
-            return inService.Exists(store => store.Placement is not null) ? false : null;
+            return router.Stores.Any(store => store.State != StoreState.Offline && store.Placement is not null) ? false : null;
         }
 
+        var addresses = (
+            from address in serving
+            orderby address.Endpoint.IsDown, address.Endpoint != _reached, Random.Shared.Next()
+            select address).Take(Sample).ToList();
         _reached = await TestAsync(addresses[0]) ?? (await Task.WhenAll(addresses.Skip(1).Select(TestAsync))).FirstOrDefault(found => found is not null);
         return _reached is not null;
 
-        async Task<EndpointHealth?> TestAsync((StoreNode Store, StoreService Service, EndpointHealth Endpoint) address) =>
+        async Task<EndpointHealth?> TestAsync(Address address) =>
             await health.WorksAsync(address.Store, address.Service, address.Endpoint, stop) ? address.Endpoint : null;
     }
+
+    private readonly record struct Address(StoreNode Store, StoreService Service, EndpointHealth Endpoint);
+
+    // The set is null if Consul has answered.
+    private sealed record Verdict(string Reason, HashSet<EndpointHealth>? KnownWithoutConsul = null);
 }
 
 /// <summary>The member <c>reach</c> of a proxy's key in Consul.</summary>
