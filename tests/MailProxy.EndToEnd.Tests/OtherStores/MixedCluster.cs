@@ -44,6 +44,9 @@ public sealed class MixedCluster : IAsyncLifetime
             _installed = await InstalledCluster.StartAsync(users: 60, hasOtherStores: true);
             File.Copy(_installed.Authority, _folder.File("stores-ca.pem"));
             File.SetUnixFileMode(_folder.File("stores-ca.pem"), (UnixFileMode)0b110_100_100);
+
+            // Written once: a Dovecot that has just started may still be reading it.
+            await File.WriteAllTextAsync(_folder.File("doveadm.password"), InstalledCluster.DoveadmPassword);
             _sources["store-1"] = (_installed.StorePorts[("store-1", 993)], 0);
         }
     }
@@ -87,7 +90,6 @@ public sealed class MixedCluster : IAsyncLifetime
 
         var first = PortBase.FindForDovecot();
         var (doveadm, dsync) = (HeldPort.Take(), HeldPort.Take());
-        await File.WriteAllTextAsync(_folder.File("doveadm.password"), InstalledCluster.DoveadmPassword);
         var moving = PageBlock.Read("moving-in.md", "Prepare a new Dovecot");
         var text = DovecotConfiguration.ForMoves(_folder.Path, dsync, doveadm)
             + PageBlock.Read("dovecot.md", "Less memory and CPU")[0].With("vmail", DovecotConfiguration.MailUser).Text
