@@ -23,6 +23,7 @@ USERS = [DOVECOT_USER, REFERENCE_USER, REMAPPED_USER, *MOVED_USERS]
 _ERRORS = (OSError, imaplib.IMAP4.error)
 _TIMEOUT_SECONDS = 40  # Above Limits:Hold.
 _CONNECT_SECONDS = 3
+_HUNG_SECONDS = 2  # Other clients and senders do not wait for one that hangs at a vanished machine.
 _TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 _TLS.check_hostname = False
 _TLS.verify_mode = ssl.CERT_NONE
@@ -55,9 +56,9 @@ class Users:
     def start(self) -> None:
         for user, address in itertools.product(USERS, addresses_of("balancer")):
             pause = 1 if user in (DOVECOT_USER, REFERENCE_USER) else 8
-            self._repeat(self._visit, user, address, pause)
+            self._repeat(self._visit, user, address, pause, may_overlap=True)
             self._repeat(self._stay, user, address, 1)
-            self._repeat(self._deliver, user, address, 8)
+            self._repeat(self._deliver, user, address, 8, may_overlap=True)
 
     def close(self) -> None:
         self._stop.set()
@@ -93,13 +94,18 @@ class Users:
         subjects = {part[1].decode().split()[1] for part in parts if isinstance(part, tuple)}
         return [subject for subject in wanted if subject not in subjects]
 
-    def _repeat(self, action: Callable[[str, str], None], user: str, address: str, pause: float) -> None:
+    def _repeat(self, action: Callable[[str, str], None], user: str, address: str, pause: float, may_overlap: bool = False) -> None:
+        def attempt() -> None:
+            try:
+                action(user, address)
+            except _ERRORS as error:
+                self.last_errors[user, address] = f"{action.__name__}: {error!r}"
+
         def run() -> None:
             while not self._stop.is_set():
-                try:
-                    action(user, address)
-                except _ERRORS as error:
-                    self.last_errors[user, address] = f"{action.__name__}: {error!r}"
+                thread = threading.Thread(target=attempt, daemon=True)
+                thread.start()
+                thread.join(_HUNG_SECONDS if may_overlap else None)
                 self._stop.wait(pause)
 
         threading.Thread(target=run, daemon=True).start()
