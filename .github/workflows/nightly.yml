@@ -26,6 +26,7 @@ jobs:
           - chaos/server-chaos
           - chaos/pair-chaos
           - chaos/two-sites
+          - chaos/unforeseen-faults
           - chaos/store-damage
           - chaos/store-kills
           - chaos/night
