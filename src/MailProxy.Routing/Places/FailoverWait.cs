@@ -8,20 +8,25 @@ internal static class FailoverWait
     /// <param name="unconfirmed">The proxies that have not confirmed the table.</param>
     public static List<StoppedTakeover> Of(string store, PlaceTable table, IReadOnlyList<UnconfirmedProxy> unconfirmed)
     {
-        if (unconfirmed.Count == 0)
+        if (!unconfirmed.Any(proxy => proxy.IsOverdue))
         {
             return [];
         }
 
-        var failed = table.Servers.Where(server => server.State == ServerState.Leaving);
+        // The operator isolates only those that are named. A proxy that is cut off may keep its session for a while yet.
+        var failed = table.Servers.Where(server => server.State == ServerState.Leaving)
+            .Where(server => BlamedOf(table, server, unconfirmed).All(proxy => proxy.IsOverdue));
         return [.. failed.Select(server => new StoppedTakeover(store, server.Name, Explain(store, table, server, unconfirmed)))];
     }
 
+    // A running proxy that waits for the fence does its duty. Switching it off would only lock more users out.
+    private static IEnumerable<UnconfirmedProxy> BlamedOf(PlaceTable table, PlaceServer failed, IReadOnlyList<UnconfirmedProxy> unconfirmed) =>
+        PlaceSettlement.AwaitsFence(table, failed) ? unconfirmed.Where(proxy => !proxy.IsRunning) : unconfirmed;
+
     private static string Explain(string store, PlaceTable table, PlaceServer failed, IReadOnlyList<UnconfirmedProxy> unconfirmed)
     {
-        // A running proxy that waits for the fence does its duty. Switching it off would only lock more users out.
         var awaitsFence = PlaceSettlement.AwaitsFence(table, failed);
-        var blamed = unconfirmed.Where(proxy => !(awaitsFence && proxy.IsRunning)).Select(proxy => PrintableText.Of(proxy.Node)).ToList();
+        var blamed = BlamedOf(table, failed, unconfirmed).Select(proxy => PrintableText.Of(proxy.Node)).ToList();
         var fault = awaitsFence ? "has failed, and its fence has not succeeded; the proxies' log says why." : "has failed.";
         var forcedSwitch = ForcedSwitchOf(store, table);
         if (blamed.Count == 0)
@@ -44,4 +49,8 @@ internal static class FailoverWait
 }
 
 /// <param name="IsRunning">True if the proxy has its session in Consul.</param>
-internal sealed record UnconfirmedProxy(string Node, bool IsRunning);
+internal sealed record UnconfirmedProxy(string Node, bool IsRunning)
+{
+    /// <summary>False while the proxy may still be ending its sessions.</summary>
+    public bool IsOverdue { get; init; } = true;
+}

@@ -43,6 +43,17 @@ public sealed class FailingFenceTests : IDisposable
     }
 
     [Fact]
+    public void No_proxy_is_named_while_another_that_must_be_isolated_still_has_its_session()
+    {
+        var table = Failover(ServerSpread.Standby, SwitchOrder.Forced);
+        var silent = new UnconfirmedProxy("proxy-1", IsRunning: false);
+        var cutOff = new UnconfirmedProxy("proxy-2", IsRunning: true);
+
+        Assert.Empty(FailoverWait.Of(Store, table, [silent, cutOff with { IsOverdue = false }]));
+        Assert.Contains("proxies: proxy-1, proxy-2.", Assert.Single(FailoverWait.Of(Store, table, [silent, cutOff])).Why, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_fence_is_not_tried_again_once_the_users_have_left()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs a shell");

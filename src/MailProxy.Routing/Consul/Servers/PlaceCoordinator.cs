@@ -114,7 +114,7 @@ internal sealed class PlaceCoordinator(
             reported = WithMajority(scene, store.Id, await VotersAsync(cancellationToken));
         }
 
-        var waits = known is null ? [] : FailoverWait.Of(store.Id, known.Table, standing.Overdue);
+        var waits = known is null ? [] : FailoverWait.Of(store.Id, known.Table, standing.Unconfirmed);
         NoteStopped([.. waits, .. StoppedIn(reported, store.Id)], store.Id);
         if (!PlaceMachine.IsDue(reported))
         {
@@ -145,7 +145,8 @@ internal sealed class PlaceCoordinator(
         // Nodes that serve nobody can change the table even if no proxy runs.
         epochs.TryAdd(member.Node, member.Confirmed(store.Id));
         bool IsOverdue(UnconfirmedProxy proxy) => scene.Age >= (proxy.IsRunning ? ReportRunningAfter : ReportSilentAfter);
-        _standings[store.Id].Overdue = [.. roster.Unconfirmed(epochs, known?.Table.Epoch ?? 0).Where(IsOverdue)];
+        var unconfirmed = roster.Unconfirmed(epochs, known?.Table.Epoch ?? 0);
+        _standings[store.Id].Unconfirmed = unconfirmed.ConvertAll(proxy => proxy with { IsOverdue = IsOverdue(proxy) });
         scene = WithMajority(scene with { Members = epochs }, store.Id, roster.Voters);
         var missing = roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node).ToList();
         var older = missing.Concat(roster.Entries.Where(entry => entry.Member is { KnowsSpreads: false }).Select(entry => entry.Node)).ToList();
@@ -362,8 +363,8 @@ internal sealed class PlaceCoordinator(
         /// <summary>The time at which places (groups of users) last began to move to other servers.</summary>
         public long BatchSince { get; } = before is null || (isChanging && !before.IsChanging) ? since : before.BatchSince;
 
-        /// <summary>The proxies that should have confirmed this table when this proxy last looked.</summary>
-        public IReadOnlyList<UnconfirmedProxy> Overdue { get; set; } = [];
+        /// <summary>The proxies that had not confirmed this table when this proxy last looked.</summary>
+        public IReadOnlyList<UnconfirmedProxy> Unconfirmed { get; set; } = [];
 
         public long? DueSince { get; set; }
 

@@ -39,7 +39,7 @@ public sealed class ServerAdmin
                 [.. roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node)],
                 [.. unconfirmed.Select(proxy => proxy.Node)])
             {
-                Waits = table is null ? [] : FailoverWait.Of(group.Key, table, [.. unconfirmed.Where(proxy => !proxy.IsRunning)]),
+                Waits = table is null ? [] : FailoverWait.Of(group.Key, table, unconfirmed.ConvertAll(proxy => proxy with { IsOverdue = !proxy.IsRunning })),
                 Lost = [.. epochs.Keys.Except(roster.Running).Order(StringComparer.Ordinal)],
                 Spread = table?.Spread ?? group.Max(instance => instance.Spread),
                 IsOutdated = roster.Entries.Any(entry => entry.EpochOf(group.Key) > (table?.Epoch ?? 0)),
