@@ -53,9 +53,11 @@ class Users:
         self._numbers = itertools.count()
         self._stop = threading.Event()
 
-    def start(self) -> None:
+    def start(self, is_timed: bool) -> None:
+        """Logins cost most of an order's CPU time, so they come each second only if their return is timed."""
+        short_pause = 1 if is_timed else 4
         for user, address in itertools.product(USERS, addresses_of("balancer")):
-            pause = 1 if user in (DOVECOT_USER, REFERENCE_USER) else 8
+            pause = short_pause if user in (DOVECOT_USER, REFERENCE_USER) else 8
             self._repeat(self._visit, user, address, pause, may_overlap=True)
             self._repeat(self._stay, user, address, 1)
             self._repeat(self._deliver, user, address, 8, may_overlap=True)
