@@ -10,7 +10,7 @@ from .traffic import Traffic
 from .users import DOMAINS, USERS, users_of
 
 _IMAP_PROCESSES = 20
-_CLOSED = "closed|reset|EOF|Broken pipe"
+CLOSED = "closed|reset|EOF|Broken pipe"
 
 
 @dataclass(frozen=True)
@@ -84,8 +84,8 @@ MISHAPS = {
     "half-export": Mishap(_cut_export_short, ["imap", "pop3", "mx"], r"^(a NO|-ERR|[45]\d\d) "),
     "password-scheme": Mishap(_change_password_scheme, ["imap", "pop3"], "^(a NO|-ERR) ",
                               Layout(stores_check_passwords=True)),
-    "no-send-proxy": Mishap(_drop_proxy_header, ["imap"], f"SSL|{_CLOSED}"),
-    "balancer-timeout": Mishap(_forget_unit_of_timeouts, ["imap", "submission"], _CLOSED),
+    "no-send-proxy": Mishap(_drop_proxy_header, ["imap"], f"SSL|{CLOSED}"),
+    "balancer-timeout": Mishap(_forget_unit_of_timeouts, ["imap", "submission"], CLOSED),
     "mtu-black-hole": Mishap(_drop_large_packets, ["imap", "pop3"], "timed out"),
     "process-limit": Mishap(_add_idle_phones, ["imap"], "^a NO |timed out",
                             Layout(second_dovecot_lines=f"service imap {{\n  process_limit = {_IMAP_PROCESSES}\n}}\n")),

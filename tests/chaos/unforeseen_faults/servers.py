@@ -50,6 +50,8 @@ class Layout:
     stores_check_passwords: bool = False
     # Each store takes its mail by a Postfix, whose queue has a small disk.
     stores_take_smtp: bool = False
+    # The zone of a DNS blocklist that those Postfixes ask.
+    blocklist: str | None = None
     second_dovecot_lines: str = ""
 
 
@@ -73,7 +75,7 @@ class Servers(BridgedSite):
         for store in DOMAINS:
             self._start_dovecot(store, layout)
             if layout.stores_take_smtp:
-                self._start_mta_of(store)
+                self._start_mta_of(store, layout)
         relay_lines = block_with("mail-in.md", "smtpd_authorized_xclient_hosts").replace("10.0.0.5, 10.0.0.6", PROXY)
         postfix.start(self, "relay", lines=f"{relay_lines}default_transport = discard")
         self._start_proxy(layout)
@@ -123,7 +125,7 @@ class Servers(BridgedSite):
             for user in users_of(store):
                 lmtp.sendmail(OUTSIDER, user.name, message(OUTSIDER, user.name))
 
-    def _start_mta_of(self, store: str) -> None:
+    def _start_mta_of(self, store: str, layout: Layout) -> None:
         name = f"{store}-mta"
         address = self.addresses[name] = self.address_of(store)
         queue = self.folder / name / "spool"
@@ -133,7 +135,7 @@ class Servers(BridgedSite):
         self.cleanup.callback(lambda: subprocess.run(["umount", "--lazy", queue], check=True))
         lines = blocks("stores.md", "The client's address")[0]
         lines += f"virtual_transport = lmtp:inet:[{address}]:{dovecot.LMTP_PORT}"
-        postfix.start(self, name, Policy([user.name for user in users_of(store)]), lines)
+        postfix.start(self, name, Policy([user.name for user in users_of(store)], dns_blocklist=layout.blocklist), lines)
 
     def _settings(self, layout: Layout) -> dict[str, Any]:
         ports = {service: int(port) for service, port in PORTS.items()}
