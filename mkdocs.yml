@@ -91,6 +91,7 @@ nav:
           - Standby: store-standby.md
           - Archive: store-archive.md
   - Troubleshooting:
+      - problems.md
       - runbooks.md
       - locate.md
       - after-a-disaster.md
@@ -116,6 +117,7 @@ nav:
       - develop/store-recovery.md
       - develop/mistakes.md
       - develop/two-sites.md
+      - develop/symptoms.md
       - develop/decisions.md
       - repository/bench/README.md
       - repository/SECURITY.md

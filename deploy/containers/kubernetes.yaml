@@ -24,7 +24,7 @@ data:
         "Address": "0.0.0.0", "Port": 8083, "Url": "https://${POD_NAME}.mailproxy-admin.${POD_NAMESPACE}.svc:8083",
         "TokenFile": "secrets/admin.token", "Certificate": "admin/tls.crt", "Key": "admin/tls.key", "Authorities": "admin/ca.crt"
       },
-      "Drain": { "Deadline": "2m" },
+      "Drain": { "Deadline": "2m", "Forget": true },
       "Log": { "Format": "json" }
     }
 ---

@@ -52,6 +52,7 @@ job "mailproxy" {
         MAILPROXY__Node__Address   = "${attr.unique.network.ip-address}"
         MAILPROXY__Consul__Address = "${attr.unique.network.ip-address}:8500"
         MAILPROXY__Http__Admin     = "0.0.0.0:8081"
+        MAILPROXY__Drain__Forget   = "true"
       }
 
       resources {

@@ -20,6 +20,10 @@ tests:
       - { series: 'mailproxy_users_held', values: '0x240' }
       - { series: 'mailproxy_relay_recipients_total{mailproxy_relay_fate="delivered"}', values: '0+100x240' }
       - { series: 'mailproxy_certificate_remaining_seconds{mailproxy_certificate="tls"}', values: '5000000x240' }
+      - { series: 'mailproxy_certificate_remaining_seconds{mailproxy_certificate="six days"}', values: '172800x240' }
+      - { series: 'mailproxy_certificate_lifetime_seconds{mailproxy_certificate="six days"}', values: '576000x240' }
+      - { series: 'probe_success{job="mailproxy-ports", instance="mail.example.org:993"}', values: '1x240' }
+      - { series: 'probe_ssl_earliest_cert_expiry{job="mailproxy-ports", instance="mail.example.org:993"}', values: '172800x240' }
       - { series: 'mailproxy_transport_busy_seconds_total{instance="proxy-1:8081", mailproxy_reactor="0"}', values: '0+10x240' }
       - { series: 'mailproxy_users_throttled', values: '3x240' }
       - { series: 'mailproxy_senders_alarm', values: '200x240' }
@@ -76,6 +80,15 @@ tests:
       - { series: 'mailproxy_relay_recipients_total{mailproxy_relay_fate="deferred"}', values: '0x120 0+30x120' }
       - { series: 'mailproxy_relay_recipients_total{mailproxy_relay_fate="delivered"}', values: '0+10x240' }
       - { series: 'mailproxy_certificate_remaining_seconds{mailproxy_certificate="tls"}', values: '604800x240' }
+      - { series: 'mailproxy_certificate_remaining_seconds{mailproxy_certificate="six days"}', values: '86400x240' }
+      - { series: 'mailproxy_certificate_lifetime_seconds{mailproxy_certificate="six days"}', values: '576000x240' }
+      - { series: 'probe_success{job="mailproxy-ports", instance="mail.example.org:993"}', values: '1x120 0x120' }
+      - { series: 'probe_ssl_earliest_cert_expiry{job="mailproxy-ports", instance="mail.example.org:25"}', values: '86400x240' }
+      - { series: 'mailproxy_problems{mailproxy_problem="listener_failing"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="certificate_lacks_name"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_cluster_problems{mailproxy_problem="no_serving_proxy"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_cluster_problems{mailproxy_problem="store_lost_mail"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_cluster_problems{mailproxy_problem="proxy_stopped"}', values: '_x120 1x120' }
       - { series: 'mailproxy_transport_busy_seconds_total{instance="proxy-1:8081", mailproxy_reactor="0"}', values: '0+29x240' }
       - { series: 'mailproxy_users_throttled', values: '3x120 500x120' }
       - { series: 'mailproxy_log_dropped_total{instance="proxy-1:8081"}', values: '0x120 0+5x120' }
@@ -106,7 +119,14 @@ tests:
           - { labels: '{alertname="LoginsSlow"}', value: 1 }
           - { labels: '{alertname="UsersOnHold"}', value: 1 }
           - { labels: '{alertname="MailPutOff"}', value: 1 }
-          - { labels: '{alertname="CertificateExpires"}', value: 1 }
+          - { labels: '{alertname="CertificateExpires"}', value: 2 }
+          - { labels: '{alertname="StoppedWorking"}', value: 1 }
+          - { labels: '{alertname="PortUnreachable"}', value: 1 }
+          - { labels: '{alertname="ServedCertificateExpires"}', value: 1 }
+          - { labels: '{alertname="NoProxyServes"}', value: 1 }
+          - { labels: '{alertname="StoreLostMail"}', value: 1 }
+          - { labels: '{alertname="CertificateLacksName"}', value: 1 }
+          - { labels: '{alertname="ClusterIncomplete"}', value: 1 }
           - { labels: '{alertname="ProxyBusy"}', value: 1 }
           - { labels: '{alertname="PasswordsGuessed"}', value: 1 }
           - { labels: '{alertname="LogIncomplete"}', value: 1 }

@@ -3,6 +3,34 @@
 groups:
   - name: mailproxy
     rules:
+      - alert: StoppedWorking
+        expr: 'max by (mailproxy_problem, mailproxy_store) (mailproxy_problems{mailproxy_problem=~"listener_failing|store_failing"})'
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'What worked for users now fails: {{ $labels.mailproxy_problem }} {{ $labels.mailproxy_store }}'
+          runbook_url: docs/runbooks.md#stoppedworking
+      - alert: PortUnreachable
+        expr: 'probe_success{job="mailproxy-ports"} == 0 or up{job="mailproxy-ports"} == 0'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} cannot be used from outside.'
+          runbook_url: docs/runbooks.md#portunreachable
+      - alert: ServedCertificateExpires
+        expr: 'probe_ssl_earliest_cert_expiry{job="mailproxy-ports"} - time() < 36 * 3600'
+        for: 15m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The certificate at {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.'
+          runbook_url: docs/runbooks.md#servedcertificateexpires
+      - alert: NoProxyServes
+        expr: 'max (mailproxy_cluster_problems{mailproxy_problem="no_serving_proxy"})'
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'No proxy serves users.'
+          runbook_url: docs/runbooks.md#noproxyserves
       - alert: ProxyDown
         expr: 'up{job="mailproxy"} == 0'
         for: 1m
@@ -87,6 +115,13 @@ groups:
         annotations:
           summary: 'Store {{ $labels.mailproxy_store }} bounces mail for its users.'
           runbook_url: docs/runbooks.md#storebounces
+      - alert: StoreLostMail
+        expr: 'max (mailproxy_cluster_problems{mailproxy_problem="store_lost_mail"})'
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: 'A store has lost most of its mail.'
+          runbook_url: docs/runbooks.md#storelostmail
       - alert: StoreSlow
         expr: 'max by (mailproxy_store) (mailproxy_problems{mailproxy_problem=~"store_slow_logins|store_slow_mail"})'
         for: 1m
@@ -214,12 +249,19 @@ groups:
           summary: 'More than a fifth of the recipients are put off with 4xx.'
           runbook_url: docs/runbooks.md#mailputoff
       - alert: CertificateExpires
-        expr: min by (mailproxy_certificate) (mailproxy_certificate_remaining_seconds) < 14 * 86400
+        expr: 'min by (mailproxy_certificate) (mailproxy_certificate_remaining_seconds unless mailproxy_certificate_remaining_seconds > mailproxy_certificate_lifetime_seconds / 4) < 14 * 86400'
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.mailproxy_certificate }} expires in {{ $value | humanizeDuration }}.'
           runbook_url: docs/runbooks.md#certificateexpires
+      - alert: CertificateLacksName
+        expr: 'max by (instance) (mailproxy_problems{mailproxy_problem="certificate_lacks_name"})'
+        for: 15s
+        labels: { severity: critical }
+        annotations:
+          summary: 'The new certificates of proxy {{ $labels.instance }} lack a name that users ask for.'
+          runbook_url: docs/runbooks.md#certificatelacksname
       - alert: ProxyBusy
         expr: max by (instance) (rate(mailproxy_transport_busy_seconds_total[5m])) > 0.9
         for: 10m
@@ -255,6 +297,13 @@ groups:
         annotations:
           summary: 'mailproxy status reports {{ $labels.mailproxy_problem }}.'
           runbook_url: docs/runbooks.md#needscare
+      - alert: ClusterIncomplete
+        expr: 'max by (mailproxy_problem) (mailproxy_cluster_problems{mailproxy_problem=~"proxy_stopped|consul_voter_lost|not_checked"})'
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'mailproxy status reports {{ $labels.mailproxy_problem }}.'
+          runbook_url: docs/runbooks.md#clusterincomplete
       - alert: LeftOutOfService
         expr: 'max by (mailproxy_problem, mailproxy_store) (mailproxy_problems{mailproxy_problem=~"store_offline|proxy_drained"})'
         for: 20m

@@ -23,6 +23,9 @@ public sealed record UserTrafficParts(IUserDirectory Directory, IRouter Router, 
     /// <summary>Tells all proxies who has signed out on the sign-in page; null if there is no Redis.</summary>
     public RedisSignOuts? SignOuts { get; init; }
 
+    /// <summary>Gets the outcome of each request. It must not block.</summary>
+    public Action<Users.RequestEnd>? Ended { get; init; }
+
     /// <summary>Handles the connections; null for .NET's sockets.</summary>
     public IMailTransport? Transport { get; init; }
 }

@@ -171,6 +171,7 @@ public sealed class ProxyNode : IDisposable
         PeersSpeakForClients = listener.ProxyHeader != ProxyHeaderMode.Off,
         Limits = Limits,
         Refused = _ => _services.Shared.Metrics.Failed(listener.Name, ProxyFailure.TooManySessions),
+        RefusedPeer = (peer, limit) => _services.Shared.Traffic?.Symptoms.LimitReached(listener, peer, limit),
         OnRefused = listener.Tls == ListenerTlsMode.Implicit ? null : connection => GoodbyeLines.SendTooManyAsync(connection, listener.Protocol!.Value),
     };
 

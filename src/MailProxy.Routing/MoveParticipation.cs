@@ -10,4 +10,15 @@ public sealed record MoveParticipation(string NodeId, string Version, string? Ad
 
     /// <summary>Returns false for a node without listeners for users. Once it has returned true, it must do so for ever.</summary>
     public Func<bool> ServesUsers { get; init; } = () => true;
+
+    /// <summary>Is asked when the node stops.</summary>
+    public Func<ProxyDeparture> Departure { get; init; } = () => ProxyDeparture.ForGood;
+}
+
+public enum ProxyDeparture
+{
+    /// <summary>The node is expected back, so <c>status</c> warns if it stays away.</summary>
+    ForAWhile,
+    FailedToStart,
+    ForGood,
 }

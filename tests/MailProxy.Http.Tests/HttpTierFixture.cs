@@ -66,6 +66,8 @@ public abstract class HttpTierFixture : IAsyncLifetime
 
     protected Transport.Connections.SourceAddresses? Sources { get; set; }
 
+    protected System.Collections.Concurrent.ConcurrentQueue<Users.RequestOutcome> Outcomes { get; } = [];
+
     protected AgentReport Report { get; set; } = new(AgentState.Ready);
 
     // If false, the transport uses epoll, as in containers that forbid io_uring.
@@ -112,6 +114,7 @@ public abstract class HttpTierFixture : IAsyncLifetime
             TlsFor = _ => new SslServerAuthenticationOptions { ServerCertificateContext = Certificate },
             Health = Health,
             Mail = Mail,
+            Ended = end => Outcomes.Enqueue(end.Outcome),
             Transport = _transport,
         };
         return new(options, users, Checks, () => Report, NullLoggerFactory.Instance, Time);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using MailProxy.Http.Users;
 using MailProxy.Testing;
 using Xunit;
 
@@ -37,6 +38,28 @@ public sealed class HttpsTests : HttpTierFixture
             using var response = await client.SendAsync(Request(new Uri($"https://{Tier.UserEndPoint}/v1/me"), "alice@example.org"));
             return subject;
         }
+    }
+
+    [Fact]
+    public async Task Each_request_and_each_failed_handshake_has_one_outcome()
+    {
+        var url = new Uri($"https://{Tier.UserEndPoint}/v1/me");
+        using (var client = NewClient())
+        {
+            using var challenge = await client.GetAsync(url);
+            using var served = await client.SendAsync(Request(url, "alice@example.org"));
+            using var refused = await client.SendAsync(Request(url, "alice@example.org", "wrong"));
+        }
+
+        await Eventually.TrueAsync(() => Outcomes.Count == 2);
+        using var socket = new System.Net.Sockets.TcpClient();
+        await socket.ConnectAsync(Tier.UserEndPoint!);
+        await using var tls = new SslStream(socket.GetStream());
+        var ofMailClient = new SslClientAuthenticationOptions { TargetHost = "localhost", ApplicationProtocols = [new("imap")] };
+        await Assert.ThrowsAnyAsync<Exception>(() => tls.AuthenticateAsClientAsync(ofMailClient));
+
+        await Eventually.TrueAsync(() => Outcomes.Count == 3);
+        Assert.Equal([RequestOutcome.Served, RequestOutcome.BadCredentials, RequestOutcome.TlsFailed], Outcomes);
     }
 
     private HttpClient NewClient(Action<X509Certificate>? look = null) => new(new SocketsHttpHandler

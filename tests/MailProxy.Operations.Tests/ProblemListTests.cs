@@ -2,6 +2,8 @@ using MailProxy.Moves.Jobs;
 using MailProxy.Moves.Room;
 using MailProxy.Operations.Cluster;
 using MailProxy.Operations.Mail;
+using MailProxy.Operations.Stores;
+using MailProxy.Routing.Consul.Membership;
 
 namespace MailProxy.Operations.Tests;
 
@@ -23,12 +25,40 @@ public sealed class ProblemListTests
     [InlineData("store_down:a store_down:b", "store_down:a store_down:b", "store_down:a store_down:b", Severity.Critical)]
     [InlineData("server_full:a", "store_down:a", "server_full:a", Severity.Critical)]
     [InlineData("proxy_isolated:p store_fails_logins:a", "", "proxy_isolated:p", Severity.Critical)]
+    [InlineData("store_down:a", "store_failing:a store_failing:b", "store_failing:b store_down:a", Severity.Critical)]
+    [InlineData("store_down:a not_checked:a", "not_checked:b", "store_down:a not_checked:b", Severity.Critical)]
+    [InlineData("proxy_drained:p", "", "proxy_drained:p", Severity.Warning)]
+    [InlineData("proxy_drained:p", "proxy_drained:q", "no_serving_proxy: proxy_drained:p proxy_drained:q", Severity.Critical)]
     [InlineData("of_a_newer_version:a", "", "of_a_newer_version:a", Severity.Warning)]
     public void The_list_names_each_cause_once_and_the_worst_first(string? atP, string? atQ, string problems, Severity state)
     {
         var status = StatusOf([Proxy("p", Parse(atP)), Proxy("q", Parse(atQ))]);
         Assert.Equal((problems, state), (Told(status), status.State));
     }
+
+    [Fact]
+    public void An_operations_node_alone_is_critical()
+    {
+        var control = Proxy("control", []);
+        control = control with { Value = control.Value! with { ServesNobody = true } };
+        Assert.Equal("", Told(StatusOf([control, Proxy("p", [])])));
+        Assert.Equal("no_serving_proxy:", Told(StatusOf([control])));
+        Assert.Equal("no_serving_proxy: proxy_silent:p", Told(StatusOf([control, Proxy("p", null)])));
+    }
+
+    [Fact]
+    public void A_proxy_that_has_not_finished_its_probes_is_not_ok()
+    {
+        var proxy = Proxy("p", []);
+        Assert.Equal("not_checked:", Told(StatusOf([proxy with { Value = proxy.Value! with { IsLooking = true } }])));
+    }
+
+    [Theory]
+    [InlineData(30, false, false)]
+    [InlineData(31, false, true)]
+    [InlineData(0, true, true)]
+    public void A_stopped_proxy_may_take_the_time_of_a_restart(int seconds, bool hasFailedToStart, bool isProblem) =>
+        Assert.Equal(isProblem, StatusSource.OfStopped([new StoppedProxy("p", Now.AddSeconds(-seconds), hasFailedToStart)], Now).Any());
 
     [Fact]
     public void No_remedy_advises_a_forced_switch_before_the_isolation_of_silent_proxies()
@@ -93,7 +123,7 @@ public sealed class ProblemListTests
 
     internal static StatusAnswer StatusOf(
         NodeAnswer<NodeFindings>[] answers, JobListing[]? jobs = null, Dictionary<string, StoreRoom>? rooms = null) =>
-        ProblemList.Of(answers, jobs ?? [], rooms ?? [], Now);
+        ProblemList.Of(answers, [.. JobFindings.Of(jobs ?? [], Now), .. (RoomReading.None with { Rooms = rooms ?? [] }).Findings()], Now);
 
     private static Finding[]? Parse(string? findings) => findings?.Split(' ', StringSplitOptions.RemoveEmptyEntries)
         .Select(finding => finding.Split(':')).Select(parts => new Finding(parts[0], parts[1], "detail", Now)).ToArray();

@@ -8,7 +8,7 @@ namespace MailProxy.Http.Users;
 /// <summary>Authenticates the user and forwards the request to the user's store. If the store fails, the client gets 503.</summary>
 internal sealed class HomeStoreMiddleware(
     HttpOptions options, CrossOrigin origins, UserAuthentication authentication, IRouter router, StoreHttpClientSettings stores, StoreForwarding forwarding,
-    Uploads uploads, RunningRequests running, RequestMetrics metrics, TimeProvider time, ILogger logger)
+    Uploads uploads, RunningRequests running, RequestMetrics metrics, RequestOutcomes outcomes, TimeProvider time, ILogger logger)
 {
     // The Retry-After time for a user who is being moved to another store. Requests are refused for only some seconds, while the move copies the last changes.
     private static readonly TimeSpan RetryAfterHold = TimeSpan.FromSeconds(2);
@@ -43,6 +43,7 @@ internal sealed class HomeStoreMiddleware(
         {
             logger.LogDebug("HTTP: 404 for {Path} at {Host}: not in Http:Paths, or not in Http:Hosts", PathOf(target), context.Request.SentHost().Value);
             context.Response.StatusCode = StatusCodes.Status404NotFound;
+            outcomes.NotAdmitted(context);
             return;
         }
 
@@ -52,8 +53,14 @@ internal sealed class HomeStoreMiddleware(
             return;
         }
 
-        if (origins.Answer(context) || await AdmitAsync(context) is not { } user)
+        if (origins.Answer(context))
         {
+            return;
+        }
+
+        if (await AdmitAsync(context) is not { } user)
+        {
+            outcomes.NotAdmitted(context);
             return;
         }
 
@@ -65,6 +72,7 @@ internal sealed class HomeStoreMiddleware(
                 var outcome = decision.Outcome == RouteOutcome.Routed ? "store offers no http" : decision.Outcome.ToString();
                 logger.LogWarning("HTTP {User}: no store: {Outcome}, {Store}, {Detail}", user.Name, outcome, decision.StoreId, decision.Detail);
                 await Refusals.UnavailableAsync(context, decision.Outcome == RouteOutcome.Held ? RetryAfterHold : RetryAfterStore);
+                outcomes.Tell(context, OutcomeOf(decision), user.Name, decision.StoreId);
                 return;
             }
 
@@ -74,6 +82,7 @@ internal sealed class HomeStoreMiddleware(
                 if (isCurrent)
                 {
                     await ServeAsync(context, target, user, decision);
+                    outcomes.Routed(context, user.Name, decision.StoreId);
                     return;
                 }
             }
@@ -84,7 +93,15 @@ internal sealed class HomeStoreMiddleware(
         }
 
         await Refusals.UnavailableAsync(context, RetryAfterHold);
+        outcomes.Tell(context, RequestOutcome.Held, user.Name);
     }
+
+    private static RequestOutcome OutcomeOf(RouteDecision unusable) => unusable switch
+    {
+        { Outcome: RouteOutcome.Held } => RequestOutcome.Held,
+        { Store: null } => RequestOutcome.NoRoute,
+        _ => RequestOutcome.StoreFailed,
+    };
 
     // Returns null if the request needs no further answer.
     private async ValueTask<DirectoryUser?> AdmitAsync(HttpContext context)

@@ -33,6 +33,7 @@ internal static class UserTrafficHost
         var (directory, router, stores) = parts;
         var logger = loggers.CreateLogger("MailProxy.Http");
         var balancers = new PeerNetworks(options.TrustedPeers);
+        var outcomes = new RequestOutcomes(parts.Ended);
         return new KestrelHost(
             "HTTP",
             endPoint,
@@ -46,7 +47,7 @@ internal static class UserTrafficHost
                 if (options.Tls)
                 {
                     var handshake = HandshakeWith(parts.TlsFor ?? throw new InvalidOperationException("HTTPS is configured without a certificate."));
-                    Transport.Tls.RecordLimit.Around(listen, time, () => listen.UseHttps(handshake));
+                    outcomes.AroundTls(listen, () => Transport.Tls.RecordLimit.Around(listen, time, () => listen.UseHttps(handshake)));
                 }
             },
             services => services.AddSingleton<ILoggerFactory>(new LoggersForRequests(loggers)).AddHttpForwarder(),
@@ -79,7 +80,7 @@ internal static class UserTrafficHost
                 var uploads = new Uploads(options, stores.Patience, time);
                 application.Lifetime.ApplicationStopped.Register(uploads.Dispose);
                 application.Run(new HomeStoreMiddleware(
-                    options, origins, authentication, router, stores, forwarding, uploads, running, metrics, time, logger).InvokeAsync);
+                    options, origins, authentication, router, stores, forwarding, uploads, running, metrics, outcomes, time, logger).InvokeAsync);
             },
             kestrel =>
             {
@@ -122,7 +123,11 @@ internal static class UserTrafficHost
     // The certificate is read for each handshake, because certificates are renewed while the node runs.
     private static TlsHandshakeCallbackOptions HandshakeWith(Func<string?, SslServerAuthenticationOptions> tlsFor) => new()
     {
-        OnConnection = handshake => ValueTask.FromResult(tlsFor(handshake.ClientHelloInfo.ServerName is { Length: > 0 } name ? name : null)),
+        OnConnection = handshake =>
+        {
+            RequestOutcomes.NoteHello(handshake.Connection);
+            return ValueTask.FromResult(tlsFor(handshake.ClientHelloInfo.ServerName is { Length: > 0 } name ? name : null));
+        },
 
         // As in nginx. The handshakes of a storm would pass Kestrel's 10 s together.
         HandshakeTimeout = TimeSpan.FromSeconds(60),

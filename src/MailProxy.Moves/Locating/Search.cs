@@ -41,8 +41,13 @@ internal sealed class Search(MoveContext context, Locator locator, SearchOptions
             await JudgeAsync(batch, stop);
         }
 
-        return _tally.End([.. blindSpots.Unmerged.Values, .. GapsOf(isEverybodyListed: everybody is not null)]) with
+        var earlier = options.AcceptsLoss ? null : (await context.Routes.Searches.ReadAsync(stop))?.Result.Mail;
+        var mail = _tally.CountMail(earlier ?? new Dictionary<string, Room.MailCount>());
+        var end = _tally.End([.. blindSpots.Unmerged.Values, .. GapsOf(isEverybodyListed: everybody is not null)]);
+        return end with
         {
+            Done = end.Done && mail.Values.All(count => count.BeforeLoss is null),
+            Mail = mail,
             Notes = blindSpots.LeftOut.Count == 0 ? null : blindSpots.LeftOutNotes,
             HasSilentStore = _lists.Exists(list => list.Silence is { CannotBeAsked: false }),
             Rewind = rewind?.Index ?? 0,
@@ -164,4 +169,5 @@ internal sealed class Search(MoveContext context, Locator locator, SearchOptions
 }
 
 /// <param name="Rate">The most users a second, or 0 for no limit.</param>
-internal sealed record SearchOptions(bool Pins, int Rate);
+/// <param name="AcceptsLoss">True not to compare the stores' mail with what they had before.</param>
+internal sealed record SearchOptions(bool Pins, int Rate, bool AcceptsLoss = false);

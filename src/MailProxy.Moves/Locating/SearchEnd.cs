@@ -1,7 +1,7 @@
 namespace MailProxy.Moves.Locating;
 
 /// <summary>The result of a search for everybody's mail. The verdicts are those after the pins.</summary>
-/// <param name="Done">True if all is right, and nobody may be missing.</param>
+/// <param name="Done">True if all is right, nobody may be missing, and no store has lost most of its mail.</param>
 /// <param name="Wrong">The users who are hidden, split or refused, and the unknown ones who look so.</param>
 /// <param name="FirstWrong">The names of up to five of those.</param>
 /// <param name="Gaps">A sentence for each store that did not answer, or whose users may be missing.</param>
@@ -23,6 +23,9 @@ public sealed record SearchEnd(
 
     /// <summary>A sentence for each store that was left out, because it has no mailboxes to ask. Null if there is none.</summary>
     public IReadOnlyList<string>? Notes { get; init; }
+
+    /// <summary>The mail of each store's users, by the store's id. Null in the results of version 1.1.0 and before.</summary>
+    public IReadOnlyDictionary<string, Room.MailCount>? Mail { get; init; }
 
     /// <summary>True if a store that can be asked did not answer.</summary>
     internal bool HasSilentStore { get; init; }

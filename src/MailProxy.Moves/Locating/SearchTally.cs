@@ -1,3 +1,5 @@
+using MailProxy.Moves.Room;
+
 namespace MailProxy.Moves.Locating;
 
 /// <summary>Counts the verdicts of one search. Thread-safe.</summary>
@@ -12,6 +14,7 @@ internal sealed class SearchTally(TimeProvider time)
 
     // One reason for each store, because a store that cannot be asked gives it for each user.
     private readonly Dictionary<string, string> _doubts = [];
+    private readonly Dictionary<string, MailCensus> _censuses = [];
     private long _pinned;
     private long _wrong;
 
@@ -42,7 +45,26 @@ internal sealed class SearchTally(TimeProvider time)
             {
                 _doubts.TryAdd(store.Store, store.Doubt!);
             }
+
+            // Mail that is elsewhere, or that cannot be counted, is not lost.
+            var own = location.Stores.FirstOrDefault(store => store.Store == location.Route);
+            if (location is { Route: { } route, HasFault: false, Verdict: not LocateVerdict.Moving } && own?.Doubt is null)
+            {
+                _censuses[route] = _censuses.GetValueOrDefault(route, MailCensus.Empty).With(own?.Live?.Messages ?? 0);
+            }
         }
+    }
+
+    /// <summary>Counts the mail of each store. One that has not answered for all users keeps its earlier count.</summary>
+    public Dictionary<string, MailCount> CountMail(IReadOnlyDictionary<string, MailCount> earlier)
+    {
+        var counts = earlier.Where(store => _doubts.ContainsKey(store.Key)).ToDictionary();
+        foreach (var (store, census) in _censuses)
+        {
+            counts.TryAdd(store, MailCount.After(earlier.GetValueOrDefault(store), census, time.GetUtcNow()));
+        }
+
+        return counts;
     }
 
     /// <param name="gaps">A sentence for each reason why users may be missing.</param>

@@ -2,10 +2,11 @@ namespace MailProxy.Moves.OldCopies;
 
 /// <summary>The set-aside files of this machine and of the reference stores, and those on other machines that Consul names.</summary>
 /// <param name="Files">The oldest first.</param>
-/// <param name="NotAsked">A sentence for each place whose files may be missing.</param>
-internal sealed record SetAsideSearch(IReadOnlyList<FoundFile> Files, IReadOnlyList<string> NotAsked)
+internal sealed record SetAsideSearch(IReadOnlyList<FoundFile> Files, IReadOnlyList<SetAsideGap> Gaps)
 {
     private static readonly TimeSpan UsualPatience = TimeSpan.FromSeconds(30);
+
+    public IReadOnlyList<string> NotAsked => [.. Gaps.Select(gap => gap.Sentence)];
 
     public static Task<SetAsideSearch> RunAsync(MoveContext context, IEnumerable<StoreNode> stores, CancellationToken stop) =>
         RunAsync(context, stores, UsualPatience, stop);
@@ -24,7 +25,7 @@ internal sealed record SetAsideSearch(IReadOnlyList<FoundFile> Files, IReadOnlyL
 
         // A store may share its folder with this machine's commands, and Consul names this machine's files too.
         var files = parts.SelectMany(part => part.Files).DistinctBy(found => found.File.Name).OrderBy(found => found.File.Time);
-        return new([.. files], [.. parts.SelectMany(part => part.NotAsked)]);
+        return new([.. files], [.. parts.SelectMany(part => part.Gaps)]);
     }
 
     public IReadOnlyList<FoundFile> Of(string user) =>
@@ -38,11 +39,11 @@ internal sealed record SetAsideSearch(IReadOnlyList<FoundFile> Files, IReadOnlyL
         }
         catch (Exception exception) when (exception is MoveException or IOException or UnauthorizedAccessException)
         {
-            return new([], [$"The files of {place} are not known: {exception.Message}"]);
+            return new([], [new(place, exception.Message, IsDenied: exception is UnauthorizedAccessException)]);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return new([], [$"The files of {place} are not known: no answer came in time."]);
+            return new([], [new(place, "no answer came in time.", IsDenied: false)]);
         }
     }
 
@@ -60,4 +61,11 @@ internal sealed record SetAsideSearch(IReadOnlyList<FoundFile> Files, IReadOnlyL
         var hints = await context.Routes.SetAside.ListAsync(stop);
         return hints.Where(hint => !context.SetAside.IsGone(hint)).Select(hint => new FoundFile(hint, null, IsElsewhere: true));
     }
+}
+
+/// <param name="Place">Whose files may be missing: a store's id, or another name.</param>
+/// <param name="IsDenied">True if this user may not read this machine's folder.</param>
+internal sealed record SetAsideGap(string Place, string Reason, bool IsDenied)
+{
+    public string Sentence => $"The files of {Place} are not known: {Reason}";
 }

@@ -8,6 +8,9 @@ public sealed record StoreRoom(long? Users, long? Octets, long? FreeOctets, Date
     /// <summary>The size of the old copies: the mail of users who live elsewhere.</summary>
     public long? OldOctets { get; init; }
 
+    /// <summary>The mail of the users who live there. Null for a reference store, and if the sizes are not known.</summary>
+    public MailCount? Mail { get; init; }
+
     /// <summary>Asks a reference store.</summary>
     internal static async Task<StoreRoom> AskAsync(StoreApiClients clients, StoreNode store, TimeProvider time, CancellationToken stop)
     {
@@ -28,7 +31,10 @@ public sealed record StoreRoom(long? Users, long? Octets, long? FreeOctets, Date
         var sizes = await context.Foreign.WeighAsync(context, store, names, stop);
         var octets = sizes?.Sum(user => user.Octets);
         var old = sizes?.ExceptBy(residents.Select(resident => resident.User), user => user.User).Sum(user => user.Octets);
-        return new StoreRoom(residents.Count, octets, null, context.Time.GetUtcNow()) { OldOctets = old }.Within(store);
+        var octetsOf = sizes?.ToLookup(user => user.User, user => user.Octets);
+        var census = octetsOf is null ? null : residents.Aggregate(MailCensus.Empty, (sum, resident) => sum.With(octetsOf[resident.User].Sum()));
+        var room = new StoreRoom(residents.Count, octets, null, context.Time.GetUtcNow()) { OldOctets = old, Mail = census is null ? null : new(census) };
+        return room.Within(store);
     }
 
     /// <summary>Takes the free space from the capacity that the store has registered now.</summary>

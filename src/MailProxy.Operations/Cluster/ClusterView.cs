@@ -47,10 +47,15 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
     }
 
     /// <summary>Returns how full these stores are, as far as that is known.</summary>
-    public async Task<IReadOnlyDictionary<string, Moves.Room.StoreRoom>> RoomsAsync(IReadOnlyList<StoreNode> stores, CancellationToken stop) =>
-        running?.Rooms is { } known
-            ? (await known.ReadAsync()).IntersectBy(stores.Select(store => store.Id), room => room.Key).ToDictionary()
-            : await Stores.RoomOperations.ReadAsync(this, stores, stop);
+    public async Task<Stores.RoomReading> RoomsAsync(IReadOnlyList<StoreNode> stores, CancellationToken stop)
+    {
+        if (Settings.Routing.Mode != RoutingMode.Consul)
+        {
+            return Stores.RoomReading.None;
+        }
+
+        return running?.Rooms is { } known ? (await known.ReadAsync()).Of(stores) : await Stores.RoomOperations.ReadAsync(this, stores, stop);
+    }
 
     /// <summary>Connects to Consul and the stores, for an operation that changes routes.</summary>
     /// <exception cref="MoveException">The configuration has static routes, so no user can be moved.</exception>

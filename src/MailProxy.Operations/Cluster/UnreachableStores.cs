@@ -8,14 +8,15 @@ internal static class UnreachableStores
     private const int MostNames = 3;
 
     /// <summary>Asks all proxies, and leaves out those that don't answer.</summary>
-    public static async Task<IReadOnlyList<NodeAnswer<AdminNode>>> AskAsync(ClusterView cluster, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<NodeAnswer<AdminNode>>> AskAsync(OperationCall call)
     {
         try
         {
-            return await cluster.Proxies.StatesAsync(cancellationToken);
+            return await call.Cluster.Proxies.StatesAsync(call.Stop);
         }
         catch (Exception exception) when (exception is ConsulException or CertificateFileException)
         {
+            await call.Notes.WriteLineAsync($"The proxies were not asked whether they reach the store: {exception.Message}");
             return [];
         }
     }

@@ -21,6 +21,9 @@ internal enum WhyCause
 
     Expired,
 
+    /// <summary>Only nodes without listeners have answered.</summary>
+    NoProxy,
+
     /// <summary>The directory does not answer.</summary>
     DirectoryAway,
 

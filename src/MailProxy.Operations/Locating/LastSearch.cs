@@ -25,8 +25,16 @@ internal sealed record LastSearch(SearchEnd? Result, Rewind? Unanswered)
                 var more = found.Wrong > found.FirstWrong.Count ? $" and {found.Wrong - found.FirstWrong.Count} more" : "";
                 yield return ProblemKinds.MailMisplaced.At("", $"{string.Join(", ", found.FirstWrong)}{more}", found.Ended);
             }
+
+            foreach (var loss in LossesIn(Result))
+            {
+                yield return loss;
+            }
         }
     }
+
+    public static IEnumerable<Finding> LossesIn(SearchEnd? end) =>
+        (end?.Mail?.AsEnumerable() ?? []).Select(store => MailLosses.Find(store.Key, store.Value, "locate --all")).OfType<Finding>();
 
     /// <exception cref="MoveException">Consul refused, or did not answer.</exception>
     public static async Task<LastSearch> ReadAsync(ClusterView cluster, CancellationToken stop)

@@ -43,6 +43,8 @@ internal static class LocateOperations
             exception is MoveException or ConsulException or CertificateFileException or IOException or UnauthorizedAccessException
             || (exception is OperationCanceledException && !call.Stop.IsCancellationRequested))
         {
+            var reason = exception is OperationCanceledException ? "no answer came in time" : exception.Message;
+            await call.Notes.WriteLineAsync(ControlCharacters.Escape($"The stores were not asked where the mail is: {reason}"));
             return null;
         }
     }
@@ -62,7 +64,8 @@ internal static class LocateOperations
             return location.Verdict == LocateVerdict.Right ? 0 : 1;
         }
 
-        var search = new Search(context, locator, new(request.Pin, request.Rate), line => report.Tell(LocationText.InBrief(line), line));
+        var options = new SearchOptions(request.Pin, request.Rate, request.AcceptLoss);
+        var search = new Search(context, locator, options, line => report.Tell(LocationText.InBrief(line), line));
         var end = await search.RunAsync(stop);
         try
         {

@@ -19,6 +19,9 @@ public sealed record LocateRequest : OldCopyRequest
     [Option("With --all: the most users a second. 0: no limit.", Min = 0, Max = 1_000_000)]
     public int Rate { get; init; }
 
+    [Option("With --all: a store that has lost most of its mail is as it should be.")]
+    public bool AcceptLoss { get; init; }
+
     internal override bool OnlyLooks => !All && !Pin && !LogIn;
 
     internal override string? Problem() => string.IsNullOrWhiteSpace(User) == All ? null : "Name one user, or give --all.";

@@ -3,6 +3,7 @@ using MailProxy.MoveApi;
 using MailProxy.Moves.Bulk;
 using MailProxy.Moves.Locating;
 using MailProxy.Operations.Diagnostics;
+using MailProxy.Operations.Status;
 
 namespace MailProxy.Operations.Locating;
 
@@ -63,7 +64,7 @@ internal static class LocationText
         SearchProgress progress => $"{progress.Users} users in {progress.Seconds:0} s: {progress.Wrong} wrong, {progress.Pinned} pinned so far.",
         SearchEnd end => string.Join("\n  ", [
             $"{Summary(end)}{(end.Pinned == 0 ? "" : $" {end.Pinned} were pinned.")}",
-            .. end.Gaps.Concat(end.Notes ?? []).Select(ControlCharacters.Escape)]),
+            .. LastSearch.LossesIn(end).Select(MailLosses.SentenceOf).Concat(end.Gaps).Concat(end.Notes ?? []).Select(ControlCharacters.Escape)]),
         _ => throw new UnreachableException(),
     };
 

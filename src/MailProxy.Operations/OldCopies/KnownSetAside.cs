@@ -9,11 +9,11 @@ internal sealed class KnownSetAside
 {
     // With many stores, the list is kept for longer, so that a node asks about ten stores a second at most.
     private static readonly TimeSpan FreshForEachStore = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(7);
 
     private volatile Memory? _last;
 
-    /// <summary>Leaves out the files of stores that do not answer, for those are problems of their own.</summary>
+    /// <summary>Leaves out the stores that are down, for those are problems of their own.</summary>
     public async Task<SetAsideState> ReadAsync(OperationCall call, CancellationToken stop)
     {
         if (call.Cluster.Proxies.Consul is not { } consul)
@@ -28,10 +28,14 @@ internal sealed class KnownSetAside
 
         await using var context = call.Cluster.OpenMoves(call.Operator);
         var stores = (await consul.StoresAsync(stop)).Select(store => store.Node).OfType<StoreNode>().ToList();
+        List<SetAsideGap> gaps = [];
         async Task<List<SetAsideFile>> ListAsync()
         {
-            var asked = stores.Where(store => store.State != StoreState.Offline);
-            return [.. (await SetAsideSearch.RunAsync(context, asked, Patience, stop)).Files.Select(found => found.File)];
+            var search = await SetAsideSearch.RunAsync(context, stores.Where(store => store.State != StoreState.Offline), Patience, stop);
+
+            // A monitoring user may not read this machine's folder, but Consul names its files too.
+            gaps = [.. search.Gaps.Where(gap => !gap.IsDenied)];
+            return [.. search.Files.Select(found => found.File)];
         }
 
         var files = await ListAsync();
@@ -44,7 +48,10 @@ internal sealed class KnownSetAside
             abandoned.RemoveAll(one => !unverified.Contains(one.File.Name));
         }
 
-        var state = new SetAsideState(files, abandoned);
+        var state = new SetAsideState(files, abandoned)
+        {
+            Gaps = [.. gaps.Select(gap => (stores.Exists(store => store.Id == gap.Place) ? gap.Place : "", gap.Sentence))],
+        };
         _last = new(state, stores.Count, call.Cluster.Time.GetTimestamp());
         return state;
     }

@@ -6,6 +6,9 @@ namespace MailProxy.Operations.OldCopies;
 internal sealed record SetAsideState(IReadOnlyList<SetAsideFile> Files, IReadOnlyList<AbandonedFile> Abandoned)
 {
     public static SetAsideState None { get; } = new([], []);
+
+    /// <summary>The places whose files are missing here. The store is empty if the place is none.</summary>
+    public IReadOnlyList<(string Store, string Sentence)> Gaps { get; init; } = [];
 }
 
 /// <summary>An unverified set-aside file of a user on whom no command works.</summary>

@@ -14,7 +14,9 @@ internal static class ForgetOperation
         var registered = await consul.Proxies.RegisteredAsync(call.Stop);
         var members = await consul.Servers.MembersAsync(call.Stop);
         var copies = await consul.Servers.CopiesAsync(call.Stop);
-        var known = new SortedSet<string>([.. listed.Select(proxy => proxy.Node), .. registered.Keys, .. members.Keys, .. copies.Keys], StringComparer.Ordinal);
+        var stopped = (await consul.Proxies.StoppedAsync(call.Stop)).Select(proxy => proxy.Node).ToList();
+        var known = new SortedSet<string>(
+            [.. listed.Select(proxy => proxy.Node), .. stopped, .. registered.Keys, .. members.Keys, .. copies.Keys], StringComparer.Ordinal);
         if (!known.Contains(node))
         {
             throw new OperationException(known.Count == 0
@@ -30,7 +32,7 @@ internal static class ForgetOperation
         }
 
         var hadCopy = copies.ContainsKey(node) && await TryForgetCopyAsync(call, consul.Servers, node, mayFail: members.ContainsKey(node));
-        if (listing is not null || registered.ContainsKey(node))
+        if (listing is not null || registered.ContainsKey(node) || stopped.Contains(node))
         {
             await LeaveRosterAsync(call, consul, node);
         }

@@ -10,11 +10,6 @@ internal static class BackupFindings
     /// <param name="limit">When it is cancelled, the records count as unknown.</param>
     public static async Task<IReadOnlyList<Finding>> ReadAsync(OperationCall call, CancellationToken limit)
     {
-        if (call.Cluster.Settings.Routing.Mode != RoutingMode.Consul)
-        {
-            return [];
-        }
-
         try
         {
             var strays = await ListAsync(call, limit);

@@ -38,19 +38,21 @@ internal sealed class DirectoryComparison
         Task<IReadOnlyList<NodeAnswer<NodeDirectory>>> AskAsync(NamesQuery query) =>
             call.Cluster.Proxies.AskEachAsync(proxies, ProxyRequests.Directory.With(query), call.Stop);
 
-        var samples = (await AskAsync(new([]))).Values();
+        var sampled = await AskAsync(new([]));
+        var samples = sampled.Values();
         var last = samples.SelectMany(sample => sample.Last).Distinct().Shuffle();
         List<string> addresses = [.. samples.SelectMany(sample => sample.Disputed).Concat(last).Distinct().Take(MostAddresses)];
-        if (addresses.Count == 0 || Disputed(await AskAsync(new(addresses)), addresses) is not [_, ..] suspect)
+        var asked = addresses.Count == 0 ? sampled : await AskAsync(new(addresses));
+        if (Disputed(asked, addresses) is not [_, ..] suspect)
         {
-            return null;
+            return Unknown(asked);
         }
 
         // An account may have changed between two proxies' look-ups.
         var again = await AskAsync(new(suspect, AreDisputed: true));
         if (Disputed(again, suspect) is not [var first, ..] disputed)
         {
-            return null;
+            return Unknown(again);
         }
 
         var meanings = again.Select(answer => (answer.Proxy.Node, Meaning: answer.Value?.Meanings.GetValueOrDefault(first))).ToList();
@@ -60,6 +62,9 @@ internal sealed class DirectoryComparison
             : $"{first} has other users or homes at {SettingsComparison.Camps(meanings)}";
         return DirectoriesDisagree.At("", PrintableText.Of($"{example}; they differ about {disputed.Count} of {addresses.Count} recent addresses", 600));
     }
+
+    private static Finding? Unknown(IReadOnlyList<NodeAnswer<NodeDirectory>> answers) =>
+        answers.Unanswered() is [var first, ..] ? NotChecked.At("", $"the directory of {first.Node}: {first.Problem}") : null;
 
     private static List<string> Disputed(IReadOnlyList<NodeAnswer<NodeDirectory>> answers, List<string> addresses) => addresses.FindAll(
         address => answers.Values().Select(answer => answer.Meanings.GetValueOrDefault(address)).OfType<string>().Distinct().Count() > 1);

@@ -2,10 +2,22 @@ using static MailProxy.Operations.Status.Severity;
 
 namespace MailProxy.Operations.Status;
 
-/// <summary>All kinds of problems. In the texts, <c>{0}</c> is the problem's subject: a store, a proxy, a user or a job.</summary>
+/// <summary>All kinds of problems. In the texts, <c>{0}</c> is the problem's subject: a store, a proxy, a listener, a user or a job.</summary>
 internal static class ProblemKinds
 {
     private const string Nobody = "Nobody yet.";
+
+    public static ProblemKind ListenerFailing { get; } = new(
+        "listener_failing", Critical, "What worked at the listener {0} now fails", "Users or senders who connect there.",
+        "Find out what has changed since then. docs/problems.md#outcomes explains the outcome. If it is intended, restart the proxies.");
+
+    public static ProblemKind StoreFailing { get; } = OfStore(
+        "store_failing", Critical, "What worked at {0} now fails", "The users of {0}.",
+        "Read the log of {0}. If mail bounces, run 'mailproxy stores offline {0}' first. docs/problems.md#outcomes explains the outcome.");
+
+    public static ProblemKind StoreLostMail { get; } = OfStore(
+        "store_lost_mail", Critical, "{0} has lost most of its mail", "The users of {0} see empty mailboxes, and new mail may go to the wrong disk.",
+        "Run 'mailproxy stores offline {0}', and check that its mail volume is mounted. Once it is online again, repeat the command that has counted.");
 
     public static ProblemKind StoreDown { get; } = OfStore(
         "store_down", Critical, "{0} is down", "The users of {0} cannot log in, and their mail waits at the senders.", "Repair or restart its mail server.");
@@ -106,6 +118,14 @@ internal static class ProblemKinds
         "consul_down", Warning, "Consul does not answer", "Nobody: the proxies use the last routes. But no user can be moved, and a lock reaches only running proxies.",
         "Repair Consul, or the proxies' token. Do not restart proxies meanwhile.");
 
+    public static ProblemKind ConsulVoterLost { get; } = new(
+        "consul_voter_lost", Warning, "Consul has lost a server", "Nobody yet. But without most of its servers, no failover or move is possible.",
+        "Repair or replace that server. To list them: consul members");
+
+    public static ProblemKind NotChecked { get; } = new(
+        "not_checked", Warning, "Not everything could be checked", "Not known: a problem may be missing here.",
+        "Correct what is named here, and run 'mailproxy status' again.");
+
     public static ProblemKind RoutesLost { get; } = new(
         "routes_lost", Critical, "Consul has lost routes", "Nobody while these proxies run: they keep the routes. A new proxy would not have them.",
         "Give the output of 'mailproxy routes lost --json' to 'consul kv import -'. A backup is older than these routes.");
@@ -190,6 +210,14 @@ internal static class ProblemKinds
     public static ProblemKind NoProxy { get; } = new(
         "no_proxy", Critical, "No proxy answers", "If they are down, nobody can log in and all mail waits.", "On a proxy's machine: systemctl status mailproxy-proxy");
 
+    public static ProblemKind NoServingProxy { get; } = new(
+        "no_serving_proxy", Critical, "No proxy serves users", "No user can log in and all mail waits, unless a proxy serves that does not answer.",
+        "Start a proxy, or run: mailproxy proxies undrain NODE");
+
+    public static ProblemKind ProxyStopped { get; } = OfProxy(
+        "proxy_stopped", Warning, "{0} has stopped, and has not come back", "The other proxies have more users.",
+        "On its machine: systemctl status mailproxy-proxy. If it is switched off for good: mailproxy proxies forget {0}");
+
     public static ProblemKind ProxySilent { get; } = OfProxy(
         "proxy_silent", Warning, "{0} does not answer", "If it still serves users, commands do not reach them. Its problems are missing here.",
         "On its machine: systemctl status mailproxy-proxy. If it is switched off for good: mailproxy proxies forget {0}");
@@ -220,6 +248,10 @@ internal static class ProblemKinds
     public static ProblemKind ProxyCertificate { get; } = OfProxy(
         "proxy_certificate", Warning, "A certificate of {0} needs care", "When it has ended, connections that use it fail.", "Renew or correct it.");
 
+    public static ProblemKind CertificateLacksName { get; } = OfProxy(
+        "certificate_lacks_name", Critical, "The new certificates of {0} lack a name that users ask for", "Their mail clients refuse to connect, or warn.",
+        "Install a certificate with that name. If the name is given up, restart {0}.");
+
     public static ProblemKind ProxyWarns { get; } = OfProxy("proxy_warns", Warning, "{0} needs repair", Nobody, "Correct what is named here.");
 
     public static ProblemKind LinesDropped { get; } = OfProxy(
@@ -227,7 +259,14 @@ internal static class ProblemKinds
 
     /// <summary>The kinds that no user feels yet.</summary>
     public static IReadOnlyList<ProblemKind> Unfelt { get; } =
-        [StoreFilling, StoreWarns, DirectoryWarns, ConsulDown, RoutesLost, ManyPins, ProxyWarns];
+        [StoreFilling, StoreWarns, DirectoryWarns, ConsulDown, ConsulVoterLost, RoutesLost, ManyPins, ProxyWarns];
+
+    /// <summary>The known causes of <see cref="StoreFailing"/>.</summary>
+    public static IReadOnlyList<ProblemKind> OfFailingStore { get; } =
+    [
+        StoreDown, ServerFull, TakeoverStopped, StoreOffline, StoreFull, StoreDefersMail, StoreFailsLogins, StoreDefersSomeMail, StoreFailsSomeLogins,
+        StoreLacksUsers, StoreBounces,
+    ];
 
     public static IReadOnlyDictionary<string, ProblemKind> ByName { get; } = typeof(ProblemKinds).GetProperties()
         .Where(property => property.PropertyType == typeof(ProblemKind)).Select(property => (ProblemKind)property.GetValue(null)!)
@@ -247,6 +286,8 @@ internal sealed record ProblemKind(string Name, Severity Severity, string What, 
 
     public bool IsOfProxy { get; init; }
 
+    public bool Is(Finding finding) => finding.Kind == Name;
+
     public Finding At(string subject, string detail, DateTimeOffset? since = null) => new(Name, subject, detail.TrimEnd('.'), since);
 }
 
@@ -259,5 +300,5 @@ public enum Severity
 }
 
 /// <summary>A problem as one proxy sees it.</summary>
-/// <param name="Subject">A store, a proxy, a user or a job; empty for other kinds.</param>
+/// <param name="Subject">A store, a proxy, a listener, a user or a job; empty for other kinds.</param>
 public sealed record Finding(string Kind, string Subject, string Detail, DateTimeOffset? Since);

@@ -14,6 +14,11 @@ internal static class SetAsideFindings
 
     public static IEnumerable<Finding> Of(SetAsideState state)
     {
+        foreach (var (store, sentence) in state.Gaps)
+        {
+            yield return NotChecked.At(store, $"set-aside mail: {sentence}");
+        }
+
         var waiting = state.Files.Where(file => file.NeedsDecision && file.Cause != SetAsideCauses.Unverified).ToList();
         if (waiting.Count > 0)
         {

@@ -32,7 +32,7 @@ public sealed record StatusAnswer(Severity State, int Proxies, int Stores, IRead
 }
 
 /// <param name="Kind">A code for programs, such as <c>store_down</c>.</param>
-/// <param name="Subject">A store, a proxy, a user or a job; empty for other kinds.</param>
+/// <param name="Subject">A store, a proxy, a listener, a user or a job; empty for other kinds.</param>
 /// <param name="Who">Who feels it.</param>
 /// <param name="Since">Null if it is not known.</param>
 /// <param name="SeenBy">The proxies that report it.</param>

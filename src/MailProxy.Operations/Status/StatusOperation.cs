@@ -1,5 +1,3 @@
-using MailProxy.Moves.Jobs;
-using MailProxy.Moves.Room;
 using MailProxy.Operations.Locating;
 
 namespace MailProxy.Operations.Status;
@@ -7,30 +5,21 @@ namespace MailProxy.Operations.Status;
 /// <summary><c>mailproxy status</c>.</summary>
 internal static class StatusOperation
 {
-    // The proxies report a Consul that hangs, so its jobs and rooms are not waited for.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    // Below the 10 s after which Nagios ends a plugin.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
 
     public static async Task<StatusAnswer> LookAsync(OperationCall call, StatusRequest _)
     {
         using var timeout = new CancellationTokenSource(Patience, call.Cluster.Time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, timeout.Token);
         var asking = call.Cluster.Proxies.AskAnyAsync((client, node, stop) => AskAsync(client, node, call.Cluster.Time, stop), call.Stop);
-        var (jobs, rooms) = (JobsAsync(call.Cluster, limit.Token), RoomsAsync(call.Cluster, limit.Token));
-        var setAside = call.Cluster.SetAside.ReadAsync(call, limit.Token);
-        var search = LastSearch.ReadAsync(call.Cluster, limit.Token);
-        var backups = BackupFindings.ReadAsync(call, limit.Token);
-        await Task.WhenAll(jobs, rooms, setAside, search, backups).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var search = LastSearch.None;
+        var ofSearch = new StatusSource("the last search", async (_, stop) => (search = await LastSearch.ReadAsync(call.Cluster, stop)).Findings);
+        StatusSource[] sources = call.Cluster.Proxies.Consul is null ? [] : [.. StatusSource.OfConsul, ofSearch];
+        var read = await Task.WhenAll(sources.Select(source => source.ReadAsync(call, limit.Token)));
         var answers = await asking;
-        var others = await CompareAsync(call, answers);
-        others.AddRange(await backups);
-        if (setAside.IsCompletedSuccessfully)
-        {
-            others.AddRange(SetAsideFindings.Of(await setAside));
-        }
-
-        return ProblemList.Of(
-            answers, jobs.IsCompletedSuccessfully ? await jobs : [], rooms.IsCompletedSuccessfully ? await rooms : new Dictionary<string, StoreRoom>(),
-            call.Cluster.Time.GetUtcNow(), search.IsCompletedSuccessfully ? await search : null, others);
+        List<Finding> findings = [.. read.SelectMany(found => found), .. await CompareAsync(call, answers)];
+        return ProblemList.Of(answers, findings, call.Cluster.Time.GetUtcNow()) with { LastSearch = search.Result };
     }
 
     private static async Task<List<Finding>> CompareAsync(OperationCall call, IReadOnlyList<NodeAnswer<NodeFindings>> answers)
@@ -61,14 +50,4 @@ internal static class StatusOperation
 
         return answer.Value is { } told ? new(told with { ClockOffset = ClockOffsets.Of(told.Now, asked, time.GetUtcNow()) }, null) : answer;
     }
-
-    private static async Task<IReadOnlyList<JobListing>> JobsAsync(ClusterView cluster, CancellationToken stop)
-    {
-        using var ledger = cluster.Settings.Routing.Mode == RoutingMode.Consul ? new JobLedger(cluster.Settings.Consul, cluster.Time) : null;
-        return ledger is null ? [] : await ledger.ListAsync(stop);
-    }
-
-    private static async Task<IReadOnlyDictionary<string, StoreRoom>> RoomsAsync(ClusterView cluster, CancellationToken stop) =>
-        await cluster.RoomsAsync([.. (await (cluster.Proxies.Consul?.StoresAsync(stop) ?? Task.FromResult<IReadOnlyList<StoreListing>>([])))
-            .Select(store => store.Node).OfType<StoreNode>()], stop);
 }

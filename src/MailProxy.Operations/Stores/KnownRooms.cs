@@ -12,8 +12,8 @@ internal sealed class KnownRooms : IDisposable
 
     private readonly Meter _meter = new("MailProxy.Room");
     private readonly Func<ClusterView> _open;
-    private readonly SharedAnswer<IReadOnlyDictionary<string, StoreRoom>> _rooms;
-    private volatile IReadOnlyDictionary<string, StoreRoom> _last = new Dictionary<string, StoreRoom>();
+    private readonly SharedAnswer<RoomReading> _rooms;
+    private volatile RoomReading _last = RoomReading.None;
 
     /// <param name="open">Returns the cluster as this node sees it now.</param>
     public KnownRooms(Func<ClusterView> open, TimeProvider time)
@@ -24,12 +24,12 @@ internal sealed class KnownRooms : IDisposable
         _meter.CreateObservableGauge("mailproxy.store.free", () => Observe(room => room.FreeOctets), "By", "Mail that a store can still take.");
     }
 
-    public Task<IReadOnlyDictionary<string, StoreRoom>> ReadAsync(TimeSpan fresh = default) =>
-        _rooms.GetAsync(fresh + (FreshForEachStore * _last.Count));
+    public Task<RoomReading> ReadAsync(TimeSpan fresh = default) =>
+        _rooms.GetAsync(fresh + (FreshForEachStore * _last.Rooms.Count));
 
     public void Dispose() => _meter.Dispose();
 
-    private async Task<IReadOnlyDictionary<string, StoreRoom>> AskAsync()
+    private async Task<RoomReading> AskAsync()
     {
         await using var cluster = _open();
         return _last = cluster.Settings.Routing.Mode == RoutingMode.Consul
@@ -40,7 +40,7 @@ internal sealed class KnownRooms : IDisposable
     private IEnumerable<Measurement<long>> Observe(Func<StoreRoom, long?> figure)
     {
         _ = ReadAsync(FreshForMetrics);
-        return _last.Where(room => figure(room.Value) is not null)
+        return _last.Rooms.Where(room => figure(room.Value) is not null)
             .Select(room => new Measurement<long>(figure(room.Value)!.Value, new KeyValuePair<string, object?>("mailproxy.store", room.Key)));
     }
 }

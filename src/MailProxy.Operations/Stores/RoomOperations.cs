@@ -10,26 +10,37 @@ namespace MailProxy.Operations.Stores;
 internal static class RoomOperations
 {
     // A store that hangs must not hold up the list of stores.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(7);
 
     public static string? Size(long? octets) => octets is { } known ? BulkMoveReport.Size(known) : null;
 
-    /// <summary>Asks the reference stores, and takes the last measurement of the others. A store whose figures are not known is left out.</summary>
-    public static async Task<IReadOnlyDictionary<string, StoreRoom>> ReadAsync(ClusterView cluster, IEnumerable<StoreNode> stores, CancellationToken stop)
+    /// <summary>Asks the reference stores, and takes the last measurement of the others.</summary>
+    public static async Task<RoomReading> ReadAsync(ClusterView cluster, IEnumerable<StoreNode> stores, CancellationToken stop)
     {
         var rooms = new ConcurrentDictionary<string, StoreRoom>();
+        var unknown = new ConcurrentDictionary<string, string>();
         using var timeout = new CancellationTokenSource(Patience, cluster.Time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         var byKind = stores.ToLookup(store => StoreKinds.Of(store) == StoreKind.Reference);
-        async Task AskAsync()
+        var clients = new Lazy<StoreApiClients>(() => new(cluster.Settings.LoadStoreReach()));
+        var asked = byKind[true].Where(store => store.State != StoreState.Offline);
+        await Task.WhenAll([.. asked.Select(store => TryAsync(store.Id, AskAsync(store))), TryAsync("", RecallAsync())]);
+        if (clients.IsValueCreated)
         {
-            using var clients = new StoreApiClients(cluster.Settings.LoadStoreReach());
-            await Task.WhenAll(byKind[true].Where(store => store.State != StoreState.Offline).Select(
-                async store => rooms[store.Id] = await StoreRoom.AskAsync(clients, store, cluster.Time, limit.Token)));
+            clients.Value.Dispose();
         }
+
+        return new(rooms, unknown);
+
+        async Task AskAsync(StoreNode store) => rooms[store.Id] = await StoreRoom.AskAsync(clients.Value, store, cluster.Time, limit.Token);
 
         async Task RecallAsync()
         {
+            if (!byKind[false].Any())
+            {
+                return;
+            }
+
             using var routes = new RouteLedgers(cluster.Settings.Consul, cluster.Time);
             var recorded = await routes.Rooms.ListAsync(limit.Token);
             foreach (var store in byKind[false].Where(store => recorded.ContainsKey(store.Id)))
@@ -38,9 +49,13 @@ internal static class RoomOperations
             }
         }
 
-        await Task.WhenAll(byKind[true].Any() ? AskAsync() : Task.CompletedTask, byKind[false].Any() ? RecallAsync() : Task.CompletedTask)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return rooms;
+        async Task TryAsync(string store, Task reading)
+        {
+            if (await FailedReads.ReasonOfAsync(reading, stop) is { } reason)
+            {
+                unknown[store] = reason;
+            }
+        }
     }
 
     public static async Task<MeasureAnswer> MeasureAsync(OperationCall call, MeasureRequest request)
@@ -51,11 +66,15 @@ internal static class RoomOperations
             ? [context.RequireStore(named)]
             : context.Router.Stores.Where(store => store.State != StoreState.Offline && StoreKinds.Of(store) != StoreKind.Reference).ToList();
         var rooms = new SortedDictionary<string, StoreRoom>(StringComparer.Ordinal);
+        var recorded = await context.Routes.Rooms.ListAsync(call.Stop);
         foreach (var store in stores)
         {
             await context.Routes.Rooms.RequireRightAsync(store.Id, call.Stop);
             await call.Notes.WriteLineAsync($"Measuring {store.Id} ...");
-            await context.Routes.Rooms.WriteAsync(store.Id, rooms[store.Id] = await StoreRoom.MeasureAsync(context, store, call.Stop), call.Stop);
+            var room = await StoreRoom.MeasureAsync(context, store, call.Stop);
+            var earlier = request.AcceptLoss ? null : recorded.GetValueOrDefault(store.Id)?.Mail;
+            rooms[store.Id] = room with { Mail = room.Mail is { } count ? MailCount.After(earlier, count.Last, room.Measured) : earlier };
+            await context.Routes.Rooms.WriteAsync(store.Id, rooms[store.Id], call.Stop);
         }
 
         return new(rooms);
@@ -66,7 +85,9 @@ internal static class RoomOperations
     {
         var online = (await call.Cluster.Proxies.StoresAsync(call.Stop))
             .Where(store => store is { Health: StoreState.Online, Operator: null or StoreState.Online }).Select(store => store.Node).OfType<StoreNode>();
-        var free = (await call.Cluster.RoomsAsync([.. online], call.Stop)).Where(room => room.Value.FreeOctets > 0).ToList();
+        var reading = await call.Cluster.RoomsAsync([.. online], call.Stop);
+        await reading.TellUnknownAsync(call.Notes);
+        var free = reading.Rooms.Where(room => room.Value.FreeOctets > 0).ToList();
         var point = Random.Shared.NextInt64(free.Sum(room => room.Value.FreeOctets!.Value));
         return free.Count == 0
             ? throw new OperationException("No store that is online is known to have free space. For a Dovecot, register its capacity, and run: mailproxy stores measure")

@@ -14,6 +14,7 @@ internal static class StoreOperations
         var asking = call.Cluster.Proxies.StatesAsync(call.Stop);
         var stores = await call.Cluster.Proxies.StoresAsync(call.Stop);
         var rooms = await call.Cluster.RoomsAsync([.. stores.Select(store => store.Node).OfType<StoreNode>()], call.Stop);
+        await rooms.TellUnknownAsync(call.Notes);
         var answers = await asking;
         return new([.. stores.Select(AnswerOf)], answers.Unanswered());
 
@@ -21,7 +22,7 @@ internal static class StoreOperations
             store.Id, store.Address, store.Ports.OrderBy(port => port.Key).ToDictionary(port => port.Key.ToString().ToLowerInvariant(), port => port.Value),
             store.Health, store.Operator, store.Detail, answers.Sum(answer => answer.Value?.ByStore.GetValueOrDefault(store.Id) ?? 0),
             [.. UnreachableStores.Describe(store.Id, answers)])
-        { Room = rooms.GetValueOrDefault(store.Id) };
+        { Room = rooms.Rooms.GetValueOrDefault(store.Id) };
     }
 
     /// <summary>Writes the store's state to Consul, in the key <c>mailproxy/stores/ID</c>. All proxies apply the new state within a second.</summary>

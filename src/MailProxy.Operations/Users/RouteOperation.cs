@@ -41,7 +41,7 @@ internal static class RouteOperation
             {
                 await (isReady ? Task.CompletedTask : RoutingReadiness.WaitAsync(routing, Patience, call.Notes, call.Cluster.Time, patience.Token));
                 reports = [.. found.Users.Select(user => RouteInspection.Inspect(routing.Router, cluster.Settings.Stores, user, protocol))];
-                proxies = call.Remarks is null ? [] : await UnreachableStores.AskAsync(cluster, call.Stop);
+                proxies = call.Remarks is null ? [] : await UnreachableStores.AskAsync(call);
             }
 
             for (var index = 0; index < reports.Length && protocol is not (MailProtocol.Mx or MailProtocol.Lmtp); index++)

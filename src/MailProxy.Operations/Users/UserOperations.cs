@@ -26,6 +26,10 @@ internal static class UserOperations
         var failover = waiting?.Store is { } store ? await nodes.FindFailoverAsync(store, call.Stop) : null;
         var config = call.Cluster.File.IsNamed ? $" --config {call.Cluster.File.Path}" : "";
         var diagnosis = Diagnosis.Of(user, told, move, call.Cluster.Time.GetUtcNow(), config, failover);
+        if (diagnosis.Cause == WhyCause.None && answers.All(answer => answer.Value is null || answer.Proxy.ServesNobody))
+        {
+            diagnosis = new(WhyCause.NoProxy, "No proxy that serves users answers.", $"To do: mailproxy status{config}");
+        }
 
         // A server that hangs would delay an answer that is known already.
         var isServerAway = waiting is not null

@@ -10,4 +10,7 @@ internal sealed record NodeSettings(string Role, IReadOnlyDictionary<string, str
 
     /// <summary>False if the proxy's directory is meant to differ from the others.</summary>
     public bool ComparesDirectory { get; init; } = true;
+
+    /// <summary>Completes when the users' files have been read. Until then, <see cref="Users"/> is null.</summary>
+    internal Task Reading { get; init; } = Task.CompletedTask;
 }

@@ -42,22 +42,24 @@ internal sealed class NodeWatch : IAsyncDisposable
                 var left = Step - ((Node.Time.GetUtcNow().ToUnixTimeMilliseconds() + 500) % Step) + 500;
                 await Task.Delay(TimeSpan.FromMilliseconds(left), Node.Time, _loop.Token);
                 Samples.Take();
+                Node.Traffic.Symptoms.EndStep(Node.Proxy.Settings.Watch);
                 Node.Audit?.Save();
                 _finder.Find();
             }
         });
     }
 
-    /// <param name="longestWait">How long the answer may wait for running probes.</param>
+    /// <param name="longestWait">How long the answer may wait for running probes, and for the digest of the users' files.</param>
     public async Task<NodeFindings> LookAsync(TimeSpan longestWait, CancellationToken stop)
     {
-        var probing = _probes.RefreshAsync();
+        var probing = Task.WhenAll(_probes.RefreshAsync(), Node.Settings().Reading);
         await probing.WaitAsync(longestWait, Node.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return new(
             Node.Name, !probing.IsCompleted, Node.Routing.Router.Stores.Count, _finder.Find(), Senders(ToldSenders),
             Node.Proxy.Settings.Submission.AlarmRecipients)
         {
             Settings = Node.Settings(),
+            ServesNobody = Node.ServesUsers() ? null : true,
             Now = Node.Time.GetUtcNow(),
         };
     }

@@ -14,9 +14,10 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
     // Senders try again within this time.
     private static readonly TimeSpan CircleLasts = TimeSpan.FromMinutes(15);
 
-    private static readonly string[] WithSeveralDetails =
-        [ProxyWarns.Name, RoutingWarns.Name, ServerFull.Name, TakeoverStopped.Name, MilterFails.Name, MilterSkipped.Name, MilterSlow.Name];
+    private static readonly ProblemKind[] WithSeveralDetails =
+        [ProxyWarns, RoutingWarns, ServerFull, TakeoverStopped, MilterFails, MilterSkipped, MilterSlow, ListenerFailing, StoreFailing];
 
+    private readonly SymptomFindings _symptoms = new();
     private readonly Lock _gate = new();
     private Dictionary<(string Kind, string Subject), DateTimeOffset> _since = [];
     private Dictionary<string, DateTimeOffset> _held = [];
@@ -27,16 +28,20 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         {
             var (now, probed) = (node.Time.GetUtcNow(), probes.Results);
             var traffic = new TrafficFindings(node.Traffic, node.Proxy.Settings.Watch, now);
-            var found = OfStores(probed, traffic).Concat(OfServices(probed, traffic)).Concat(OfRoutes(probed, now)).Concat(OfNode()).OfType<Finding>()
+            var known = OfStores(probed, traffic).Concat(OfServices(probed, traffic)).Concat(OfRoutes(probed, now)).Concat(OfNode())
+                .OfType<Finding>().ToList();
+            var found = known.Concat(_symptoms.Of(node.Traffic.Symptoms.Find(), known, now))
                 .GroupBy(finding => (finding.Kind, finding.Subject)).ToList();
             _since = found.ToDictionary(same => same.Key, same => same.Select(one => one.Since).Append(_since.GetValueOrDefault(same.Key, now)).Min()!.Value);
             return found.ConvertAll(same => same.First() with
             {
-                Detail = PrintableText.Of(string.Join("; ", same.Select(one => one.Detail).Distinct().Take(WithSeveralDetails.Contains(same.Key.Kind) ? 3 : 1)), 600),
+                Detail = PrintableText.Of(string.Join("; ", same.Select(one => one.Detail).Distinct().Take(MostDetailsOf(same.Key.Kind))), 600),
                 Since = _since[same.Key],
             });
         }
     }
+
+    private static int MostDetailsOf(string kind) => Array.Exists(WithSeveralDetails, several => several.Name == kind) ? 3 : 1;
 
     private IEnumerable<Finding?> OfStores(ProbeResults probed, TrafficFindings traffic)
     {
@@ -77,7 +82,7 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         return
         [
             down ?? traffic.OfDirectory() ?? (node.Directory.Notice is { } notice ? DirectoryWarns.At("", notice) : null),
-            OfLostUsers() ?? traffic.OfRegularUsers(),
+            OfLostUsers(),
             .. traffic.OfRelay(),
             .. node.Proxy.Settings.Milter.Servers.Select(traffic.OfMilter),
             .. traffic.OfProxy(node.Name),
@@ -135,6 +140,12 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         return refused.Count == 0 ? null : UsersRefused.At("", string.Join(", ", refused.Select(one => one.User)));
     }
 
+    private Finding? OfLostNames()
+    {
+        var lost = node.Proxy.Settings.Tls is { } tls ? node.Traffic.AskedNames.FindLost(tls.Current) : [];
+        return lost.Count == 0 ? null : CertificateLacksName.At(node.Name, SettingsComparison.Some(lost, ", "));
+    }
+
     private IEnumerable<Finding?> OfNode() =>
     [
         .. node.Checks.Select(check => (check.Name, check.Unreadiness, check.Detail) switch
@@ -148,6 +159,7 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
             (CheckNames.Log, _, { } notice) => LinesDropped.At(node.Name, notice),
             _ => null,
         }),
+        OfLostNames(),
         .. HostResolver.Shared.Problems.Select(problem => ProxyWarns.At(node.Name, problem)),
         node.Audit?.Notice is { } unsaved ? LinesDropped.At(node.Name, unsaved) : null,
         node.Proxy.Limits.Count >= node.Proxy.Settings.Limits.Connections
@@ -169,6 +181,9 @@ internal sealed record NodeFindings(
     public NodeSettings? Settings { get; init; }
 
     public DateTimeOffset? Now { get; init; }
+
+    /// <summary>True for a node without listeners for users. Otherwise null.</summary>
+    public bool? ServesNobody { get; init; }
 
     /// <summary>By how much <see cref="Now"/> is ahead of the clock of whoever has asked. The asker fills this in.</summary>
     internal TimeSpan? ClockOffset { get; init; }

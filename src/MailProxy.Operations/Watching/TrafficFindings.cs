@@ -28,13 +28,6 @@ internal sealed class TrafficFindings(TrafficTally traffic, WatchOptions options
         return Failing(traffic.Directory.Failures, DirectoryDown, DirectoryFailsSome, "") ?? slow;
     }
 
-    public Finding? OfRegularUsers()
-    {
-        var served = traffic.Stores.Values.Append(traffic.Other).Sum(store => store.Read().Served);
-        return traffic.Regulars?.Look(now, served, options) is not { } share ? null : RegularUsersRefused.At(
-            "", $"{share.Faults} users at their usual addresses, beside {share.Attempts - share.Faults} good logins, the last: {share.Detail}", share.Since);
-    }
-
     public IEnumerable<Finding?> OfRelay() =>
         [Failing(traffic.Relay.Mail, RelayFails, RelayFailsSome, ""), Slow(traffic.Relay.SlowMail, RelaySlow, "")];
 

@@ -16,6 +16,9 @@ internal sealed record WatchedNode(string Name, ProxyNode Proxy, IDirectoryProvi
     /// <summary>It waits for nothing.</summary>
     public Func<NodeSettings> Settings { get; init; } = () => NodeSettings.None;
 
+    /// <summary>Returns false for a node without listeners for users.</summary>
+    public Func<bool> ServesUsers { get; init; } = () => true;
+
     public required IReadOnlyList<IReadinessCheck> Checks { get; init; }
 
     /// <summary>Returns, for each kind of record, how many lines were dropped lately.</summary>

@@ -1,7 +1,7 @@
 namespace MailProxy.Protocols.Conversations;
 
 [Flags]
-internal enum ConversationFlags : byte
+internal enum ConversationFlags : ushort
 {
     None = 0,
 
@@ -22,4 +22,13 @@ internal enum ConversationFlags : byte
 
     // POP3: the proxy has held back the client's last command. The client waits for an answer. The proxy will send its goodbye as that answer.
     IsAsked = 32,
+
+    // The client has sent LOGOUT or QUIT.
+    HasQuit = 64,
+
+    // The store has refused the last command before LOGOUT or QUIT. In SMTP: a command since the last message began.
+    IsRefused = 128,
+
+    // IMAP: the store has refused a command because of a fault of its own.
+    HasFault = 256,
 }

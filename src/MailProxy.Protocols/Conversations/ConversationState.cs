@@ -32,6 +32,36 @@ internal struct ConversationState<TClientPlace, TStorePlace>
         : isAnswered && !Has(ConversationFlags.IsLeaving) ? ConversationStand.Boundary
         : ConversationStand.Busy;
 
+    public readonly ConversationResult Result(bool isAnswered)
+    {
+        if (Has(ConversationFlags.IsOpaque))
+        {
+            return ConversationResult.Unknown;
+        }
+
+        if (Has(ConversationFlags.IsRefused | ConversationFlags.HasFault))
+        {
+            return ConversationResult.Refused;
+        }
+
+        if (Has(ConversationFlags.HasQuit) && Unanswered <= 1)
+        {
+            return ConversationResult.Quit;
+        }
+
+        return isAnswered ? ConversationResult.Answered : ConversationResult.Unanswered;
+    }
+
+    /// <summary>Call this before <see cref="CountAnswer"/>.</summary>
+    public void NoteAnswer(bool isRefusal)
+    {
+        var isGoodbye = Has(ConversationFlags.HasQuit) && Unanswered <= 1;
+        if (!isGoodbye)
+        {
+            Flags = isRefusal ? Flags | ConversationFlags.IsRefused : Flags & ~ConversationFlags.IsRefused;
+        }
+    }
+
     /// <summary>
     /// Returns how many octets the proxy may send on without looking at them. During a literal or chunk, the result is the number of its remaining octets. If
     /// the proxy cannot follow the conversation, there is no limit.

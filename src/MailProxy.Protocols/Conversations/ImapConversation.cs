@@ -10,11 +10,13 @@ namespace MailProxy.Protocols.Conversations;
 /// Tagged responses, continuations, and untagged OK, NO, BAD and BYE contain free text. In free text, a final <c>{5}</c> does not announce a literal. After
 /// STARTTLS, COMPRESS or AUTHENTICATE the proxy cannot follow the conversation.
 /// </summary>
-public struct ImapConversation : IConversation, IConversationSteps
+public struct ImapConversation : IConversation, IHasConversationResult, IConversationSteps
 {
     private ConversationState<LineState, LineState> _state;
 
     public readonly ConversationStand Stand => _state.Stand(_state.Store == LineState.LineStart && IsAnswered && _state.IsClientAtRest());
+
+    public readonly ConversationResult Result => _state.Result(IsAnswered);
 
     public readonly long UnseenFromClient => _state.Unseen(_state.Client == LineState.Literal, _state.ClientNumber);
 
@@ -104,7 +106,7 @@ public struct ImapConversation : IConversation, IConversationSteps
     {
         var verb = _state.ClientNumber;
         _state.SetIf(verb == PackedVerb.Idle, ConversationFlags.IsIdleLine);
-        _state.SetIf(verb == PackedVerb.Logout, ConversationFlags.IsLeaving);
+        _state.SetIf(verb == PackedVerb.Logout, ConversationFlags.IsLeaving | ConversationFlags.HasQuit);
         _state.SetIf(verb == PackedVerb.StartTls || verb == PackedVerb.Compress || verb == PackedVerb.Authenticate, ConversationFlags.IsOpaque);
     }
 
@@ -131,9 +133,11 @@ public struct ImapConversation : IConversation, IConversationSteps
                     (byte)'*' => LineState.Tag,
                     // Neither "+" nor an empty line is an answer to a command.
                     (byte)'+' or (byte)'\r' or (byte)'\n' => LineState.Text,
-                    _ => LineState.TaggedText,
+                    _ => LineState.AnswerTag,
                 };
-                return _state.Store == LineState.Tag ? 1 : ReadText(octets);
+                return _state.Store == LineState.Text ? ReadText(octets) : 1;
+            case >= LineState.AnswerTag and <= LineState.AnswerCode:
+                return ReadAnswerHead(octets);
             case LineState.Tag:
                 _state.Store = octets[0] == ' ' ? LineState.Verb : LineState.FirstLine;
                 return octets[0] == ' ' ? 1 : _state.ReadDataLine(octets);
@@ -153,6 +157,54 @@ public struct ImapConversation : IConversation, IConversationSteps
             default:
                 return ReadText(octets);
         }
+    }
+
+    // tag SP ("OK" / "NO" / "BAD") SP ["[" code]
+    private int ReadAnswerHead(ReadOnlySpan<byte> octets)
+    {
+        switch (_state.Store)
+        {
+            case LineState.AnswerTag:
+                var end = octets.IndexOfAny((byte)' ', (byte)'\n');
+                if (end < 0)
+                {
+                    return octets.Length;
+                }
+
+                _state.Store = octets[end] == ' ' ? LineState.AnswerVerb : LineState.TaggedText;
+                return octets[end] == ' ' ? end + 1 : end;
+            case LineState.BeforeCode:
+                _state.StoreNumber = 0;
+                _state.Store = octets[0] switch
+                {
+                    (byte)' ' => LineState.BeforeCode,
+                    (byte)'[' => LineState.AnswerCode,
+                    _ => LineState.TaggedText,
+                };
+                return _state.Store == LineState.TaggedText ? 0 : 1;
+            default:
+                var letters = PackedVerb.Read(octets, ref _state.StoreNumber);
+                if (letters < octets.Length)
+                {
+                    ApplyAnswerWord();
+                }
+
+                return letters;
+        }
+    }
+
+    private void ApplyAnswerWord()
+    {
+        if (_state.Store == LineState.AnswerCode)
+        {
+            _state.SetIf(PackedVerb.ServerFaults.Contains(_state.StoreNumber), ConversationFlags.HasFault);
+            _state.Store = LineState.TaggedText;
+            return;
+        }
+
+        var isRefusal = _state.StoreNumber != PackedVerb.Ok;
+        _state.NoteAnswer(isRefusal);
+        _state.Store = isRefusal ? LineState.BeforeCode : LineState.TaggedText;
     }
 
     private int ReadText(ReadOnlySpan<byte> octets)

@@ -80,6 +80,12 @@ internal enum LineState : byte
     // IMAP: the client's line that ends IDLE.
     IdleLine,
     Text,
+
+    // IMAP: the parts of a tagged response. The response code is read only after NO and BAD.
+    AnswerTag,
+    AnswerVerb,
+    BeforeCode,
+    AnswerCode,
     TaggedText,
 
     // The part of a line that follows a literal.

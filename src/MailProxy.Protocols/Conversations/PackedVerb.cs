@@ -20,6 +20,10 @@ internal static class PackedVerb
     public static readonly ulong No = Of("NO"u8);
     public static readonly ulong Ok = Of("OK"u8);
 
+    // IMAP's response codes for a fault of the server or its storage (RFC 5530 3).
+    public static readonly ulong[] ServerFaults =
+        [Of("SERVERBUG"u8), Of("UNAVAILABLE"u8), Of("CORRUPTION"u8), Of("NOPERM"u8), Of("OVERQUOTA"u8)];
+
     // Commands of SMTP. STARTTLS is already defined above.
     public static readonly ulong Auth = Of("AUTH"u8);
     public static readonly ulong Bdat = Of("BDAT"u8);

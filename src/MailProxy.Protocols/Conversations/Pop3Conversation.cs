@@ -11,7 +11,7 @@ namespace MailProxy.Protocols.Conversations;
 /// The proxy cannot follow the conversation after STLS, AUTH or an unknown verb. With an unknown verb, the proxy cannot tell whether the answer has one line or
 /// several.
 /// </summary>
-public struct Pop3Conversation : IConversation, IConversationSteps
+public struct Pop3Conversation : IConversation, IHasConversationResult, IConversationSteps
 {
     // StoreNumber has 64 bits, one for each unanswered command. No known client sends more than 64 commands without waiting for answers.
     private const int MaxUnanswered = 64;
@@ -38,6 +38,8 @@ public struct Pop3Conversation : IConversation, IConversationSteps
     }
 
     public readonly ConversationStand Stand => _state.Stand(_state.Has(ConversationFlags.IsAsked) && IsAnswered);
+
+    public readonly ConversationResult Result => _state.Result(IsAnswered);
 
     public readonly long UnseenFromClient => _state.Unseen(isCounted: false, 0);
 
@@ -129,7 +131,7 @@ public struct Pop3Conversation : IConversation, IConversationSteps
             return;
         }
 
-        _state.SetIf(verb == PackedVerb.Quit, ConversationFlags.IsLeaving);
+        _state.SetIf(verb == PackedVerb.Quit, ConversationFlags.IsLeaving | ConversationFlags.HasQuit);
         _state.StoreNumber |= isMany ? 1UL << _state.Unanswered : 0;
         _state.Unanswered++;
     }
@@ -139,6 +141,7 @@ public struct Pop3Conversation : IConversation, IConversationSteps
         switch (_state.Store)
         {
             case StoreState.LineStart:
+                _state.NoteAnswer(isRefusal: octets[0] != '+');
                 _state.Store = octets[0] == '+' && (_state.StoreNumber & 1) != 0 ? StoreState.FirstOfMany : StoreState.OneLine;
                 return ReadLine(octets);
             case StoreState.Lines when TailFromStore > 0:

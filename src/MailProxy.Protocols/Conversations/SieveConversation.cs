@@ -10,11 +10,13 @@ namespace MailProxy.Protocols.Conversations;
 /// A server may send BYE at any time (RFC 5804 1.2), so the proxy may say goodbye whenever every command has its answer. The proxy can no longer parse the
 /// conversation after STARTTLS, AUTHENTICATE or UNAUTHENTICATE. The same is true after a client announces a literal with <c>{n}</c> in place of <c>{n+}</c>.
 /// </summary>
-public struct SieveConversation : IConversation, IConversationSteps
+public struct SieveConversation : IConversation, IHasConversationResult, IConversationSteps
 {
     private ConversationState<LineState, LineState> _state;
 
     public readonly ConversationStand Stand => _state.Stand(_state.Store == LineState.LineStart && _state.Unanswered == 0 && _state.IsClientAtRest());
+
+    public readonly ConversationResult Result => _state.Result(_state.Unanswered == 0);
 
     public readonly long UnseenFromClient => _state.Unseen(_state.Client == LineState.Literal, _state.ClientNumber);
 
@@ -47,7 +49,7 @@ public struct SieveConversation : IConversation, IConversationSteps
                 if (letters < octets.Length)
                 {
                     var verb = _state.ClientNumber;
-                    _state.SetIf(verb == PackedVerb.Logout, ConversationFlags.IsLeaving);
+                    _state.SetIf(verb == PackedVerb.Logout, ConversationFlags.IsLeaving | ConversationFlags.HasQuit);
                     _state.SetIf(
                         verb == PackedVerb.StartTls || verb == PackedVerb.Authenticate || verb == PackedVerb.Unauthenticate, ConversationFlags.IsOpaque);
                     _state.Client = LineState.FirstLine;
@@ -74,6 +76,8 @@ public struct SieveConversation : IConversation, IConversationSteps
                 var letters = PackedVerb.Read(octets, ref _state.StoreNumber);
                 if (letters < octets.Length)
                 {
+                    _state.NoteAnswer(isRefusal: _state.StoreNumber == PackedVerb.No);
+
                     // The command already counts as answered, although the answer's line has not ended. This is safe, because the proxy never says goodbye in
                     // the middle of a line.
                     _state.CountAnswer();

@@ -10,9 +10,10 @@ namespace MailProxy.Protocols.Conversations;
 /// The proxy cannot follow the conversation after STARTTLS, another AUTH, or a reply without a code. The same is true if the client sends a message without
 /// waiting for 354.
 /// </summary>
-public struct SubmissionConversation : IConversation, IConversationSteps
+public struct SubmissionConversation : IConversation, IHasConversationResult, IConversationSteps
 {
     private const int StartMessage = 354;
+    private const int FirstRefusal = 400;
     private const int Closing = 421;
     private const int MaxChunkDigits = 18;
 
@@ -49,6 +50,8 @@ public struct SubmissionConversation : IConversation, IConversationSteps
     // Between two lines of one reply, StoreNumber still holds the reply's code. StoreNumber is 0 when no reply has begun.
     public readonly ConversationStand Stand =>
         _state.Stand(_state.Store == StoreState.LineStart && _state.Unanswered == 0 && _state.StoreNumber == 0 && IsClientAtRest);
+
+    public readonly ConversationResult Result => _state.Result(_state.Unanswered == 0);
 
     public readonly long UnseenFromClient => _state.Unseen(_state.Client == ClientState.Chunk, _state.ClientNumber);
 
@@ -119,9 +122,13 @@ public struct SubmissionConversation : IConversation, IConversationSteps
     {
         var verb = _state.ClientNumber;
         _state.Client = verb == PackedVerb.Data ? ClientState.DataLine : verb == PackedVerb.Bdat ? ClientState.AfterBdat : ClientState.Line;
-        _state.SetIf(verb == PackedVerb.Quit, ConversationFlags.IsLeaving);
+        _state.SetIf(verb == PackedVerb.Quit, ConversationFlags.IsLeaving | ConversationFlags.HasQuit);
         _state.SetIf(verb == PackedVerb.StartTls || verb == PackedVerb.Auth, ConversationFlags.IsOpaque);
         (_state.ClientNumber, _state.ClientMark) = (0, 0);
+        if (verb == PackedVerb.Bdat)
+        {
+            _state.NoteAnswer(isRefusal: false);
+        }
     }
 
     private int ReadChunkSize(byte octet)
@@ -200,6 +207,13 @@ public struct SubmissionConversation : IConversation, IConversationSteps
     private void ReadAnswer()
     {
         _state.SetIf(_state.StoreNumber == Closing, ConversationFlags.IsLeaving);
+
+        // A client sends RSET after a refusal, so only the start of a message shows that it got on. 421 also ends an idle session.
+        if (_state.StoreNumber is StartMessage or >= FirstRefusal && _state.Unanswered > 0)
+        {
+            _state.NoteAnswer(isRefusal: _state.StoreNumber != StartMessage);
+        }
+
         _state.CountAnswer();
         if (_state.Client == ClientState.AwaitedMessage && _state.Unanswered == 0)
         {

@@ -38,7 +38,7 @@ internal sealed class LoginSession(
                 attempt.Dispose();
                 session.Enter(SessionPhase.Answering);
                 services.RefusedLogins.Settle(session, attempt.AuthenticationId, client);
-                await AcceptForRelayAsync(login.User);
+                await AcceptForRelayAsync(login.User, attempt.AuthenticationId);
                 await relay.RunAsync(login.User, stop);
                 return;
             }
@@ -59,7 +59,7 @@ internal sealed class LoginSession(
                 login.Unchecked?.Accepted();
                 session.Enter(SessionPhase.Answering);
                 services.RefusedLogins.Settle(session, attempt.AuthenticationId, client);
-                await AcceptAsync(login);
+                await AcceptAsync(login, attempt.AuthenticationId);
                 session.Enter(SessionPhase.Splicing);
                 session.Transcript?.Note($"{session.User} is logged in at {session.Route!.StoreId}");
                 session.Transcript = null;
@@ -76,21 +76,21 @@ internal sealed class LoginSession(
         }
     }
 
-    private async ValueTask AcceptForRelayAsync(DirectoryUser user)
+    private async ValueTask AcceptForRelayAsync(DirectoryUser user, string typedName)
     {
         LogLogin(user.Name, "the relay", "by Submission:Mode, or because the home store takes no submission");
         services.Metrics.LoggedIn(session.Listener.Name, "", session.EnteredAt);
-        services.Traffic?.LoggedIn(session);
+        services.Traffic?.LoggedIn(session, typedName);
         services.KnownUsers.LoggedIn(session.User!);
         await client.AcceptAsync(new StoreWelcome("", "Logged in."), deadline.Token);
         deadline.LoggedIn();
     }
 
-    private async ValueTask AcceptAsync(UserLogin login)
+    private async ValueTask AcceptAsync(UserLogin login, string typedName)
     {
         LogLogin(session.User!, session.Route!.StoreId!, session.Route.Detail);
         services.Metrics.LoggedIn(session.Listener.Name, session.Route.StoreId!, session.EnteredAt);
-        services.Traffic?.LoggedIn(session);
+        services.Traffic?.LoggedIn(session, typedName);
         services.KnownUsers.LoggedIn(session.User!);
         session.Failure = null;
         try
@@ -115,6 +115,7 @@ internal sealed class LoginSession(
         services.Metrics.Failed(session.Listener.Name, report.Failure);
         services.Metrics.Refused(session.Listener.Name, report.Store, row, session.EnteredAt);
         services.Traffic?.Refused(report, attempt.AuthenticationId, session.Client?.Address);
+        services.Traffic?.Symptoms.LoginFailed(session, attempt.AuthenticationId, report);
         var name = report.LoggedName ?? TypedName.ForLog(attempt.AuthenticationId);
         if (!report.IsLogged && services.GetsLine(report.Failure, report.Store, report.Detail, session.Client))
         {

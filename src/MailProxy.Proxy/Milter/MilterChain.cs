@@ -10,8 +10,8 @@ internal sealed class MilterChain : IAsyncDisposable
     // Bounds the milters' work for a sender that pauses after each recipient. RFC 5321 4.5.3.1.8 asks for 100 recipients.
     private const int MostRepeated = 100;
 
-    private static readonly RelayReply NoAnswer = new(451, "4.7.1 A filter of this server does not answer, please try again later.");
-    private static readonly RelayReply ChangedItsMind = new(451, "4.7.1 A filter of this server asks to try again later.");
+    private static readonly RelayReply NoAnswer = new(451, "4.7.1 A filter of this server does not answer, please try again later.") { IsOfMilter = true };
+    private static readonly RelayReply ChangedItsMind = new(451, "4.7.1 A filter of this server asks to try again later.") { IsOfMilter = true };
 
     private readonly SessionContext _session;
     private readonly RelayServices _services;
@@ -342,7 +342,7 @@ internal sealed class MilterChain : IAsyncDisposable
             _services.Logger, _session.Listener.Name, _session.Id, milter.Name, "message", $"quarantine ({_services.Settings.Milter.Quarantine}): {text}");
         if (_services.Settings.Milter.Quarantine == MilterQuarantine.Reject)
         {
-            return new(550, "5.7.1 Rejected by a filter of this server.");
+            return new(550, "5.7.1 Rejected by a filter of this server.") { IsOfMilter = true };
         }
 
         message.Header.Mark("X-MailProxy-Quarantine", $"{milter.Name}: {text}");

@@ -9,7 +9,7 @@ internal readonly record struct MilterVerdict(RelayReply? Refusal, bool IsDiscar
 
     public static MilterVerdict Discard => new(null, true);
 
-    public static MilterVerdict Refuse(RelayReply reply) => new(reply, false);
+    public static MilterVerdict Refuse(RelayReply reply) => new(reply with { IsOfMilter = true }, false);
 
     public static MilterVerdict Of(MilterReply reply) => reply.Verb switch
     {

@@ -9,6 +9,7 @@ internal sealed class MailTrail(SessionContext session, RelayServices services)
     /// <summary>Tells a refusal of MAIL, at which no recipient is known yet. Returns the reply's line.</summary>
     public string Refused(string sender, RelayReply reply)
     {
+        services.Traffic?.Symptoms.SenderRefused(session, sender, reply);
         if (session.Listener.Protocol != MailProtocol.Mx || services.Strangers.Takes(session.Client))
         {
             Write(new(
@@ -89,6 +90,7 @@ internal sealed class MailTrail(SessionContext session, RelayServices services)
                 LmtpSender = session.Listener.Protocol == MailProtocol.Lmtp ? transaction.Envelope.Sender : null,
             };
             MailFaults.Count(traffic, end, now);
+            traffic.Symptoms.RecipientEnded(session, end, heard);
         }
 
         // Only a stranger's flood is left out: guessed addresses, and probes that send no message.

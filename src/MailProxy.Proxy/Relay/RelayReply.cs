@@ -21,6 +21,8 @@ internal sealed record RelayReply(int Code, string Text)
     /// <summary>Why this proxy itself refuses a recipient, for the log. Null for other replies.</summary>
     public FailureReport? Cause { get; init; }
 
+    public bool IsOfMilter { get; init; }
+
     public bool IsPositive => Code < 300;
 
     public bool IsTemporary => Code is >= 400 and < 500;

@@ -112,6 +112,12 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     /// <summary>Records the protocol dialogue up to the login, for operators who watch logins. Null if no operator is watching.</summary>
     public LoginTranscript? Transcript { get; set; }
 
+    /// <summary>True once a login of this connection has had its outcome (<see cref="SessionOutcomes"/>).</summary>
+    public bool HasTriedLogin { get; set; }
+
+    /// <summary>The same for a sender or a recipient.</summary>
+    public bool HasTriedMail { get; set; }
+
     public ProxyFailure? Failure { get; set; }
 
     public string FailureDetail { get; set; } = "";

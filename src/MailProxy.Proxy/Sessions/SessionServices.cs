@@ -81,6 +81,7 @@ internal record SessionServices(
         session.Transcript = null;
         session.Enter(session.Phase);
         Metrics.Ended(session);
+        Traffic?.Symptoms.ConnectionEnded(session);
         if (session.Failure == ProxyFailure.ClientTlsFailed
             && Failures.Takes(ProxyFailure.ClientTlsFailed, session.FailureDetail, $"{session.Listener.Name} client {session.Client}: {session.FailureDetail}"))
         {

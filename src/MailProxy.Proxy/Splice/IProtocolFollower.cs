@@ -1,7 +1,11 @@
+using MailProxy.Protocols.Conversations;
+
 namespace MailProxy.Proxy.Splice;
 
 internal interface IProtocolFollower : ISpliceFollower
 {
     /// <summary>True if the store may be working on a command.</summary>
     bool AwaitsStore { get; }
+
+    ConversationResult Result { get; }
 }

@@ -169,6 +169,7 @@ internal sealed class LiveSession(
         }
 
         services.Finish(context);
+        services.Traffic?.Symptoms.SpliceEnded(context, result.End, _follower!.Result, context.TimeIn(SessionPhase.Splicing));
         _ = CloseAsync();
     }
 

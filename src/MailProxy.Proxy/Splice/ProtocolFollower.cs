@@ -7,7 +7,7 @@ namespace MailProxy.Proxy.Splice;
 /// one instance, so the instance must be small.
 /// </summary>
 internal sealed class ProtocolFollower<TConversation>(TConversation conversation) : IProtocolFollower
-    where TConversation : struct, IConversation
+    where TConversation : struct, IConversation, IHasConversationResult
 {
     [SuppressMessage("Style", "IDE0044", Justification = "Its methods change it: if it were readonly, each call would change a copy.")]
     private TConversation _conversation = conversation;
@@ -28,6 +28,8 @@ internal sealed class ProtocolFollower<TConversation>(TConversation conversation
         Pop3Conversation pop3 => !pop3.IsAnswered,
         _ => Stand == SpliceStand.Busy,
     };
+
+    public ConversationResult Result => _conversation.Result;
 
     public void End() => _conversation.End();
 

@@ -65,7 +65,7 @@ internal sealed class SubmissionRules(DirectoryUser user, SessionContext session
 
         services.Metrics.Failed(session.Listener.Name, kind);
         SubmissionLog.Refused(services.Logger, FailureTable.Of(kind).Level, session.Listener.Name, user.Name, session.Id, FailureTable.LabelOf(kind), detail);
-        return RelayReply.Of(kind);
+        return RelayReply.Of(kind) with { Cause = new(kind, detail, null) };
     }
 }
 

@@ -6,8 +6,7 @@ internal static class MailFaults
     public static void Count(TrafficTally traffic, MailEnd end, DateTimeOffset now)
     {
         var (delivery, failure) = (end.Delivery, end.Fault?.Failure);
-        var isForRelay = delivery?.IsSmarthost == true
-            || (delivery is null && end.Recipient is { Found.Outcome: LookupOutcome.NotOurDomain, Doubt: null } && failure != ProxyFailure.RelayDenied);
+        var isForRelay = end.IsForRelay;
         var tally = isForRelay ? traffic.Relay : traffic.Of(end.Store);
         tally.Count(end.Fate);
         if (end is { Fate: MailFate.Refused, Recipient.IsKnown: true } && !isForRelay)
@@ -123,6 +122,9 @@ internal readonly record struct MailEnd(
 
     /// <summary>The envelope sender if the mail has come by LMTP, otherwise null.</summary>
     public string? LmtpSender { get; init; }
+
+    public bool IsForRelay => Delivery?.IsSmarthost
+        ?? (Recipient is { Found.Outcome: LookupOutcome.NotOurDomain, Doubt: null } && Fault?.Failure != ProxyFailure.RelayDenied);
 
     /// <summary>Tells the sources of mail apart. By LMTP, one server of our own passes on everybody's mail.</summary>
     public string Client => Submitter ?? LmtpSender ?? ClientAddress?.ToString() ?? "";

@@ -25,14 +25,12 @@ public sealed class TrafficTally(TimeProvider time) : IDirectoryWatch
     public FaultRun Spool { get; } = new();
 
     /// <summary>Null if nobody can ask for them.</summary>
-    public LastLogins? LastLogins
-    {
-        get;
-        init => (field, Regulars) = (value, value is null ? null : new(value, time));
-    }
+    public LastLogins? LastLogins { get; init; }
 
-    /// <summary>Null without <see cref="LastLogins"/>.</summary>
-    public RegularUsers? Regulars { get; private init; }
+    public SymptomWatch Symptoms { get; } = new(time);
+
+    /// <summary>The host names by which users have logged in.</summary>
+    public AskedNames AskedNames { get; } = new(time);
 
     /// <summary>A milter that has got another address is another milter.</summary>
     public ServiceTally Of(MilterServerOptions milter) => _milters.GetOrAdd((milter.Name, milter.Address), static _ => new());
@@ -53,8 +51,10 @@ public sealed class TrafficTally(TimeProvider time) : IDirectoryWatch
         : _stores.TryGetValue(store, out var known) ? known
         : _stores.Count < MostStores ? _stores.GetOrAdd(store, static _ => new()) : Other;
 
-    internal void LoggedIn(SessionContext session)
+    internal void LoggedIn(SessionContext session, string typedName)
     {
+        Symptoms.LoggedIn(session, typedName);
+        AskedNames.Add(session.Encrypted?.ServerName, session.EnteredAt);
         var tally = Of(session.Route?.StoreId);
 
         // The time of routing is that of a hold, for which the store is not to blame.
@@ -75,18 +75,9 @@ public sealed class TrafficTally(TimeProvider time) : IDirectoryWatch
     {
         var (tally, isTemporary) = (Of(report.Store), FailureTable.Of(report.Failure).IsTemporary);
         tally.Refuse(isTemporary);
-        switch (report.Failure)
+        if (report.Failure == ProxyFailure.NoRoute)
         {
-            case ProxyFailure.BadCredentials or ProxyFailure.UserDisabled or ProxyFailure.CredentialsExpired or ProxyFailure.Throttled:
-                if (report.Cause != FailureCause.Locked)
-                {
-                    Regulars?.Refused(name, client, report.Reason);
-                }
-
-                break;
-            case ProxyFailure.NoRoute:
-                Other.Logins.Add(time.GetUtcNow(), report.Reason, name);
-                break;
+            Other.Logins.Add(time.GetUtcNow(), report.Reason, name);
         }
 
         var isOutage = isTemporary && report.Failure is not (ProxyFailure.UserHeld or ProxyFailure.NoRoute);

@@ -4,7 +4,8 @@ namespace MailProxy.Proxy.Traffic;
 public sealed class WatchOptions
 {
     /// <summary>
-    /// A store, the directory, the relay or a milter is a problem if this share of the last minute's attempts has failed or was slow, in per cent.
+    /// A store, the directory, the relay or a milter is a problem if this share of the last minute's attempts has failed or was slow, in per cent. So is
+    /// a listener or a store at which this share of the attempts is of clients that have begun to fail.
     /// </summary>
     [Range(1, 100)]
     public int FaultPercent { get; set; } = 5;
@@ -26,9 +27,9 @@ public sealed class WatchOptions
     public TimeSpan SlowMail { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// It is a problem if this share of the logins, in per cent, is of users who are refused at an address from which they have logged in before. With a
-    /// directory that takes every name, the same holds for the mail that a store refuses for users whom it has served before. If these are as many as
-    /// LostUsers, FaultPercent is enough.
+    /// It is a problem if this share of the logins, in per cent, is of users who are refused at an address from which they have logged in before. For
+    /// five users at several addresses within 15 minutes, FaultPercent is enough. With a directory that takes every name, the same share holds for the
+    /// mail that a store refuses for users whom it has served before. If these are as many as LostUsers, FaultPercent is enough.
     /// </summary>
     [Range(1, 100)]
     public int RefusedUsersPercent { get; set; } = 50;

@@ -14,6 +14,7 @@ namespace MailProxy.Routing.Consul;
 [JsonSerializable(typeof(List<ServiceHealth>))]
 [JsonSerializable(typeof(List<HealthCheck>))]
 [JsonSerializable(typeof(List<NodeInfo>))]
+[JsonSerializable(typeof(List<AgentMember>))]
 [JsonSerializable(typeof(List<SessionInfo>))]
 [JsonSerializable(typeof(List<TxnOperation>))]
 [JsonSerializable(typeof(Dictionary<string, AgentService>))]

@@ -309,6 +309,7 @@ public sealed class ConnectionServer(
     {
         NoteRefusal(connection.RemoteEndPoint, limit);
         options.Refused?.Invoke(limit);
+        options.RefusedPeer?.Invoke(connection.RemoteEndPoint, limit);
         var isTold = false;
         try
         {

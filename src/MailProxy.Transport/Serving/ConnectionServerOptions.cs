@@ -33,4 +33,7 @@ public sealed record ConnectionServerOptions
     /// Called for each refused connection, for metrics. Connections that <see cref="ServedConnection.TrySpeakFor"/> refuses are not reported here.
     /// </summary>
     public Action<LimitReached>? Refused { get; init; }
+
+    /// <summary>Like <see cref="Refused"/>, with the peer's address.</summary>
+    public Action<EndPoint?, LimitReached>? RefusedPeer { get; init; }
 }

@@ -33,6 +33,9 @@ public sealed class CertificateChoice
         return chosen.ConvertAll(candidate => candidate.Certificate);
     }
 
+    /// <summary>True if a certificate has this name, itself or by a wildcard, whether it is valid or not.</summary>
+    public bool Covers(string serverName) => Fitting(serverName, default) is not null;
+
     // The default is the first certificate, or another one for its names. If none of them is valid, the next certificate takes its place.
     private List<Candidate> Default(DateTimeOffset now)
     {

@@ -39,20 +39,18 @@ public sealed class CertificateWatch : IDisposable
     }
 
     /// <summary>The time until each certificate expires. The time is negative for an expired certificate.</summary>
-    public IReadOnlyList<(string Name, TimeSpan Time)> Remaining
-    {
-        get
-        {
-            var now = _time.GetUtcNow();
-            return
-            [
-                .. Find(now).DistinctBy(found => found.Certificate.Thumbprint)
-                    .Select(found => (NameOf(found.Setting, found.Certificate), found.Certificate.NotAfter.ToUniversalTime() - now.UtcDateTime)),
-            ];
-        }
-    }
+    public IReadOnlyList<(string Name, TimeSpan Time)> Remaining => Measure(one => one.NotAfter.ToUniversalTime() - _time.GetUtcNow().UtcDateTime);
+
+    /// <summary>The time from the first to the last moment of each certificate.</summary>
+    public IReadOnlyList<(string Name, TimeSpan Time)> Lifetimes => Measure(one => one.NotAfter - one.NotBefore);
 
     public void Dispose() => _timer.Dispose();
+
+    private List<(string Name, TimeSpan Time)> Measure(Func<X509Certificate2, TimeSpan> measure) =>
+    [
+        .. Find(_time.GetUtcNow()).DistinctBy(found => found.Certificate.Thumbprint)
+            .Select(found => (NameOf(found.Setting, found.Certificate), measure(found.Certificate))),
+    ];
 
     private void Check()
     {

@@ -24,6 +24,12 @@ public sealed class DrainOptions
     [Range(0, 1_000_000)]
     public int LeastRate { get; set; } = 500;
 
+    /// <summary>
+    /// True if the node is not expected back when it stops, so that 'mailproxy status' does not miss it. Set this where an autoscaler or a scheduler decides
+    /// how many proxies run.
+    /// </summary>
+    public bool Forget { get; set; }
+
     public IEnumerable<string> Validate(string path)
     {
         foreach (var error in SettingRanges.Validate(this, path))

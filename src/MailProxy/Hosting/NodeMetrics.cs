@@ -8,10 +8,11 @@ internal sealed class NodeMetrics : IDisposable
     private readonly Meter _meter = new("MailProxy.Node");
 
     /// <summary>For a store.</summary>
-    public NodeMetrics(CertificateWatch certificates) => _meter.CreateObservableGauge(
-        "mailproxy.certificate.remaining",
-        () => certificates.Remaining.Select(one => new Measurement<double>(one.Time.TotalSeconds, Tag("mailproxy.certificate", one.Name))),
-        "s", "Time until a certificate expires.");
+    public NodeMetrics(CertificateWatch certificates)
+    {
+        _meter.CreateObservableGauge("mailproxy.certificate.remaining", () => SecondsOf(certificates.Remaining), "s", "Time until a certificate expires.");
+        _meter.CreateObservableGauge("mailproxy.certificate.lifetime", () => SecondsOf(certificates.Lifetimes), "s", "Time for which a certificate was issued.");
+    }
 
     /// <summary>For a proxy.</summary>
     public NodeMetrics(Func<bool> isReady, IRouter router, IUserDirectory directory, CertificateWatch certificates)
@@ -26,6 +27,9 @@ internal sealed class NodeMetrics : IDisposable
     }
 
     public void Dispose() => _meter.Dispose();
+
+    private static IEnumerable<Measurement<double>> SecondsOf(IEnumerable<(string Name, TimeSpan Time)> certificates) =>
+        certificates.Select(one => new Measurement<double>(one.Time.TotalSeconds, Tag("mailproxy.certificate", one.Name)));
 
     private static IEnumerable<Measurement<int>> CountStores(IRouter router) =>
         Enum.GetValues<StoreState>().Select(state => new Measurement<int>(

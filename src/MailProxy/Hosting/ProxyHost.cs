@@ -211,7 +211,8 @@ internal sealed class ProxyHost : INode
                 HasOwnUsers = () => Running.Directory.HasLocalCopy(),
 
                 // A reload may add listeners, and sessions outlast a listener that it removes.
-                ServesUsers = () => _hasServedUsers |= Running.Listeners.Count > 0 || Running.Http.Listen is not null,
+                ServesUsers = () => _hasServedUsers |= _state.HasListeners,
+                Departure = DepartureAtStop,
             };
             consul.TakePart(participation, _core.Proxy.Presence);
             consul.CompareReach(_config.Node.Name, _core.Proxy.Health, () => _state.IsServing, _core.Time);
@@ -231,6 +232,16 @@ internal sealed class ProxyHost : INode
 
         (_core.Routing as StaticRouting)?.LoadLocks();
         _core.Routing.Start();
+    }
+
+    private ProxyDeparture DepartureAtStop()
+    {
+        if (Running.Drain.Forget)
+        {
+            return ProxyDeparture.ForGood;
+        }
+
+        return _state.IsBound ? ProxyDeparture.ForAWhile : ProxyDeparture.FailedToStart;
     }
 
     private DrainPlan PlanFor(TimeSpan? deadline) =>

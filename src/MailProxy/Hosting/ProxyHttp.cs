@@ -25,6 +25,7 @@ internal static class ProxyHttp
             Health = core.Proxy.Health,
             Mail = OfferedServices.Of(core.Config.Listeners),
             SignOuts = core.Shared?.SignOuts,
+            Ended = core.Traffic is { } traffic ? end => HttpOutcomes.Tell(traffic.Symptoms, end) : null,
             Transport = core.HttpTransport,
         };
         return new HttpTier(core.Config.Http, users, state.Checks, () => new(AgentStateOf(state)), core.Loggers, core.Time);

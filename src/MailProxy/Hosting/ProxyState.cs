@@ -39,6 +39,9 @@ internal sealed class ProxyState
         .Prepend($"{Listeners.Count} sessions")
         .OfType<string>());
 
+    /// <summary>False for a node that serves no users, such as an operations node.</summary>
+    public bool HasListeners => Reload.Running.Listeners.Count > 0 || Reload.Running.Http.Listen is not null;
+
     public bool IsDraining => IsStopped || Drain.State != DrainState.Serving;
 
     public bool IsReady => IsBound && (_core.Directory.Unreadiness ?? _core.Routing.Router.Unreadiness ?? OpenFiles.Unreadiness ?? Isolation) is null;

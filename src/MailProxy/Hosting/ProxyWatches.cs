@@ -36,6 +36,7 @@ internal static class ProxyWatches
             History = core.History,
             Audit = audit,
             Settings = settings.Read,
+            ServesUsers = () => state.HasListeners,
             Checks = state.Checks,
             Dropped = () => DroppedLines(core),
             DirectoryOptions = () => state.Reload.Running.Directory,

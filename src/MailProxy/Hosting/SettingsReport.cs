@@ -8,6 +8,8 @@ internal sealed class SettingsReport(Func<ProxyConfig> running, AdminAccess? acc
     // A changed users' file is not at all proxies at the same moment.
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
 
+    private static readonly Task<string?> NoDigest = Task.FromResult<string?>(null);
+
     private readonly Lock _gate = new();
     private (ProxyConfig Config, Dictionary<string, string> Digests)? _settings;
     private (string Stamp, Task<string?> Digest)? _users;
@@ -30,7 +32,8 @@ internal sealed class SettingsReport(Func<ProxyConfig> running, AdminAccess? acc
                 digests[Operators] = Digests.Of(string.Join('\n', access.Operators.Select(OperatorsFile.LineOf).Order(StringComparer.Ordinal)));
             }
 
-            return new(role, digests, comparesDirectory ? UsersDigest(config) : null) { ComparesDirectory = comparesDirectory };
+            var users = comparesDirectory ? UsersDigest(config) : NoDigest;
+            return new(role, digests, users.IsCompletedSuccessfully ? users.Result : null) { ComparesDirectory = comparesDirectory, Reading = users };
         }
     }
 
@@ -55,13 +58,13 @@ internal sealed class SettingsReport(Func<ProxyConfig> running, AdminAccess? acc
     private static FileInfo TargetOf(string path) =>
         new FileInfo(path) is { LinkTarget: not null } link ? new(link.ResolveLinkTarget(returnFinalTarget: true)!.FullName) : new(path);
 
-    // A large file is read in the background, and has no digest until then.
-    private string? UsersDigest(ProxyConfig config)
+    // A file may be large, so it is read in the background.
+    private Task<string?> UsersDigest(ProxyConfig config)
     {
         var files = config.Directory.FindUsersFiles().Select(TargetOf).ToList();
         if (files.Count == 0 || files.Exists(file => !file.Exists))
         {
-            return null;
+            return NoDigest;
         }
 
         var stamp = string.Join('\n', files.Select(file => $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks}"));
@@ -71,6 +74,6 @@ internal sealed class SettingsReport(Func<ProxyConfig> running, AdminAccess? acc
         }
 
         var isNew = files.Exists(file => (time.GetUtcNow() - file.LastWriteTimeUtc).Duration() < Settling);
-        return !isNew && _users.Value.Digest is { IsCompletedSuccessfully: true } done ? done.Result : null;
+        return isNew ? NoDigest : _users.Value.Digest;
     }
 }

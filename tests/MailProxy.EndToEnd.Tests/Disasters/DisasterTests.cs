@@ -63,6 +63,30 @@ public sealed class DisasterTests
     }
 
     [Fact]
+    public async Task A_dovecot_without_its_volume_is_critical_until_the_loss_is_accepted()
+    {
+        var users = Enumerable.Range(0, 5).Select(number => $"u{number}@example.org").ToList();
+        await using var site = new DisasterSite(users);
+        await site.StartAsync(users.ToDictionary(user => user, _ => "maildir"));
+        await site.DeliverAsync(users);
+        string[] counts = ["locate --all", "stores measure maildir"];
+        foreach (var count in counts)
+        {
+            await site.DoAsync(count);
+        }
+
+        site.Stores["maildir"].EmptyDisk();
+        foreach (var count in counts)
+        {
+            Assert.Contains("maildir has lost most of its mail", (await site.RunAsync(count)).Expect(1).Output, StringComparison.Ordinal);
+            Assert.Contains($"mailproxy {count} --accept-loss", (await site.RunAsync("status")).Expect(2).Output, StringComparison.Ordinal);
+            await site.DoAsync($"{count} --accept-loss");
+        }
+
+        Assert.DoesNotContain("lost most", (await site.RunAsync("status")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task After_a_snapshot_status_asks_for_the_search_that_finds_the_mail()
     {
         await using var site = await StartAsync();

@@ -55,6 +55,22 @@ public sealed class LostProxyTests
         await cluster.RunAsOperatorAsync(0, "user", "unlock", thief);
     }
 
+    [Fact]
+    public async Task A_proxy_that_stops_in_order_blocks_nothing_and_is_missed_until_it_is_forgotten()
+    {
+        await using var night = await NightCluster.StartAsync(isFull: false);
+        var cluster = night.Cluster;
+        await night.AddProxyAsync();
+        await SeeAsync(night, "\"proxies\":4,\"stores\":2,\"problems\":[]");
+
+        cluster.Nodes[Second].Interrupt();
+        Assert.Equal(0, await cluster.Nodes[Second].ExitAsync());
+        await cluster.RunAsOperatorAsync(0, "user", "lock", cluster.Users[1]);
+        await SeeAsync(night, "proxy-2 has stopped, and has not come back");
+        await cluster.RunAsOperatorAsync(0, "proxies", "forget", Second);
+        await SeeAsync(night, "\"proxies\":3,\"stores\":2,\"problems\":[]");
+    }
+
     private static async Task<ImapClient> LogInAsync(NightCluster night, string user)
     {
         var client = new ImapClient();

@@ -16,14 +16,19 @@ internal sealed class PrometheusServer : WatchedProcess
         : base(start) => _port = port;
 
     /// <param name="targets">The nodes' addresses for metrics, as <c>ip:port</c>.</param>
-    public static async Task<PrometheusServer> StartAsync(TempDirectory folder, params string[] targets)
+    public static Task<PrometheusServer> StartAsync(TempDirectory folder, params string[] targets) => StartWithJobAsync(
+        folder, $$"""  - { job_name: mailproxy, static_configs: [ { targets: {{JsonSerializer.Serialize(targets)}} } ] }""", scrapeSeconds: 1);
+
+    /// <param name="job">An entry of <c>scrape_configs</c>.</param>
+    /// <param name="scrapeSeconds">Also the timeout of a scrape.</param>
+    public static async Task<PrometheusServer> StartWithJobAsync(TempDirectory folder, string job, int scrapeSeconds)
     {
         var port = new HeldPort();
         await File.WriteAllTextAsync(folder.File("prometheus.yml"), $$"""
-            global: { scrape_interval: 1s, evaluation_interval: 5s }
+            global: { scrape_interval: {{scrapeSeconds}}s, evaluation_interval: 5s }
             rule_files: [ "{{ShippedFile.Path("deploy", "prometheus", "alerts.yml")}}" ]
             scrape_configs:
-              - { job_name: mailproxy, static_configs: [ { targets: {{JsonSerializer.Serialize(targets)}} } ] }
+            {{job}}
             """);
         var server = new PrometheusServer(
             new ProcessStartInfo(

@@ -7,4 +7,7 @@ public interface IConsulStatus
 
     /// <summary>Lists the Raft addresses of the Consul servers.</summary>
     Task<IReadOnlyList<string>> PeersAsync(CancellationToken cancellationToken);
+
+    /// <summary>Returns the servers' <c>bootstrap_expect</c>, or 0 if they have none.</summary>
+    Task<int> ExpectedServersAsync(CancellationToken cancellationToken);
 }

@@ -1,6 +1,6 @@
 namespace MailProxy.Routing.Consul.Client;
 
-/// <summary>Consul's HTTP endpoint <c>/v1/status</c>.</summary>
+/// <summary>Consul's HTTP endpoint <c>/v1/status</c>, and what the agent knows of the servers.</summary>
 internal sealed class StatusEndpoint(ConsulHttp http) : IConsulStatus
 {
     public async Task<string> LeaderAsync(CancellationToken cancellationToken) =>
@@ -8,4 +8,12 @@ internal sealed class StatusEndpoint(ConsulHttp http) : IConsulStatus
 
     public async Task<IReadOnlyList<string>> PeersAsync(CancellationToken cancellationToken) =>
         (await http.SendAsync(HttpMethod.Get, "status/peers", "", null, cancellationToken)).Require().Json(ConsulJson.Default.ListString);
+
+    public async Task<int> ExpectedServersAsync(CancellationToken cancellationToken)
+    {
+        var reply = await http.SendAsync(HttpMethod.Get, "agent/members", "", null, cancellationToken);
+        var members = reply.Require().Json(ConsulJson.Default.ListAgentMember);
+        return members.Where(member => member.Status == AgentMember.Alive)
+            .Select(member => int.TryParse(member.Tags?.GetValueOrDefault("expect"), out var expected) ? expected : 0).DefaultIfEmpty().Max();
+    }
 }

@@ -104,8 +104,30 @@ public sealed class ClusterAdmin : IDisposable
         };
     }
 
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    public async Task<ConsulVoters> VotersAsync(CancellationToken cancellationToken)
+    {
+        var servers = await _consul.Health.ServiceAsync("consul", default, cancellationToken);
+        if (servers is { IsFiltered: true, Value.Count: 0 })
+        {
+            throw new ConsulException(ConsulFault.Denied, "the token lacks the rule: service \"consul\" { policy = \"read\" }");
+        }
+
+        var failed = servers.Value.Where(server => server.Checks.Any(check => check is { CheckId: "serfHealth", Status: HealthStatus.Critical }))
+            .Select(server => server.Node.Node).ToList();
+        var listed = servers.Value.Count;
+
+        // Autopilot soon removes a dead server from the list. The substitute of "mailproxy dev" has no servers.
+        var expected = listed > 0 ? await _consul.Status.ExpectedServersAsync(cancellationToken) : 0;
+        return new(listed - failed.Count, Math.Max(listed, expected), failed);
+    }
+
     public void Dispose() => _consul.Dispose();
 }
+
+/// <summary>Consul's own servers.</summary>
+/// <param name="Failed">The names of those that Consul still lists, although they do not answer.</param>
+public sealed record ConsulVoters(int Alive, int Expected, IReadOnlyList<string> Failed);
 
 /// <summary>A store that is registered in Consul, or for which an operator has set a state.</summary>
 /// <param name="Address">The store's host names or IP addresses, separated by commas. Null if the store is not registered.</param>

@@ -31,6 +31,14 @@ internal sealed record ProxyDocument
     /// <summary>In <c>.known/NODE</c>: true if an operator has said that the proxy is switched off. Otherwise null.</summary>
     public bool? IsForgotten { get; init; }
 
+    /// <summary>
+    /// In <c>.known/NODE</c>: when the proxy has stopped in order, or null. It comes with <see cref="IsForgotten"/>, so that no release waits for the proxy.
+    /// </summary>
+    public DateTimeOffset? Stopped { get; init; }
+
+    /// <summary>With <see cref="Stopped"/>: true if the proxy has not got as far as listening. Otherwise null.</summary>
+    public bool? HasFailedToStart { get; init; }
+
     /// <summary>Null unless some proxy reaches no store (<see cref="StoreReach"/>).</summary>
     public ReachReport? Reach { get; init; }
 }

@@ -9,4 +9,11 @@ public sealed record ProxyListing(string Node, string? Version, DateTimeOffset? 
 {
     /// <summary>True if the proxy has no session in Consul. It has died, or it serves users with routes that get older.</summary>
     public bool HasLostConsul { get; init; }
+
+    /// <summary>True for a node without listeners for users, such as an operations node.</summary>
+    [JsonIgnore]
+    public bool ServesNobody { get; init; }
 }
+
+/// <summary>A node that has stopped in order, and that nobody has forgotten. Nothing waits for it.</summary>
+public sealed record StoppedProxy(string Node, DateTimeOffset Since, bool HasFailedToStart);

@@ -169,7 +169,22 @@ internal sealed class ProxyMembership(
 
         try
         {
-            await consul.Kv.DeleteAsync(keys.Known + options.NodeId, limit);
+            var departure = options.Departure();
+            if (departure == ProxyDeparture.ForGood)
+            {
+                await consul.Kv.DeleteAsync(keys.Known + options.NodeId, limit);
+                return;
+            }
+
+            var mark = new ProxyDocument
+            {
+                Version = options.Version,
+                Started = _started,
+                IsForgotten = true,
+                Stopped = time.GetUtcNow(),
+                HasFailedToStart = departure == ProxyDeparture.FailedToStart ? true : null,
+            };
+            await consul.Kv.PutAsync(keys.Known + options.NodeId, JsonSerializer.SerializeToUtf8Bytes(mark, RoutingJson.Default.ProxyDocument), limit);
         }
         catch (Exception e) when (e is ConsulException or OperationCanceledException)
         {

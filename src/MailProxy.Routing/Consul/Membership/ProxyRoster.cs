@@ -19,6 +19,8 @@ public sealed class ProxyRoster
     public async Task<IReadOnlyDictionary<string, bool>> RegisteredAsync(CancellationToken stop) =>
         (await Roster.ReadAsync(_consul, _keys, stop)).Registered;
 
+    public async Task<IReadOnlyList<StoppedProxy>> StoppedAsync(CancellationToken stop) => (await Roster.ReadAsync(_consul, _keys, stop)).Stopped;
+
     /// <summary>Takes a proxy off the list, until it starts again.</summary>
     public async Task ForgetAsync(string node, CancellationToken stop)
     {
@@ -32,7 +34,8 @@ public sealed class ProxyRoster
                 _keys.Known + node, JsonSerializer.SerializeToUtf8Bytes(mark, RoutingJson.Default.ProxyDocument), stop);
         }
 
-        foreach (var name in roster.Forgotten.Union([node]).Where(name => !roster.Registered.ContainsKey(name)))
+        var needless = roster.Forgotten.Except(roster.Stopped.Select(proxy => proxy.Node)).Union([node]);
+        foreach (var name in needless.Where(name => !roster.Registered.ContainsKey(name)))
         {
             await _consul.Kv.DeleteAsync(_keys.Known + name, stop);
         }
@@ -42,6 +45,10 @@ public sealed class ProxyRoster
     {
         var document = entry.Document;
         var admin = Uri.TryCreate(document?.Admin, UriKind.Absolute, out var url) ? url : null;
-        return new(entry.Node, document?.Version, document?.Started, document?.Applied ?? 0, admin) { HasLostConsul = !entry.IsRunning };
+        return new(entry.Node, document?.Version, document?.Started, document?.Applied ?? 0, admin)
+        {
+            HasLostConsul = !entry.IsRunning,
+            ServesNobody = !entry.ServesUsers,
+        };
     }
 }

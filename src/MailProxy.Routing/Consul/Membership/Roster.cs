@@ -27,16 +27,25 @@ internal sealed class Roster
 
         // Proxies up to commit e2ebe377 write no lasting key, but Consul's check shows that they serve.
         var passing = Registered.Where(service => service.Value).Select(service => service.Key);
-        var nodes = known.Keys.Union(passing).Except(Forgotten).Union(Running).Union(memberKeys.Keys);
+        var switchedOff = Forgotten.Where(node => known[node]!.Stopped is null);
+        var nodes = known.Keys.Except(Forgotten).Union(passing.Except(switchedOff)).Union(Running).Union(memberKeys.Keys);
         Entries =
         [
             .. nodes.Order(StringComparer.Ordinal).Select(node => new RosterEntry(
                 node, Running.Contains(node), reports.GetValueOrDefault(node) ?? known.GetValueOrDefault(node), memberKeys.GetValueOrDefault(node))),
         ];
+        Stopped =
+        [
+            .. known.Where(one => one.Value?.Stopped is not null).ExceptBy(Entries.Select(entry => entry.Node), one => one.Key)
+                .Select(one => new StoppedProxy(one.Key, one.Value!.Stopped!.Value, one.Value.HasFailedToStart == true)),
+        ];
     }
 
     /// <summary>In the order of their names.</summary>
     public IReadOnlyList<RosterEntry> Entries { get; }
+
+    /// <summary>The nodes that are expected back. They are not among <see cref="Entries"/>.</summary>
+    public IReadOnlyList<StoppedProxy> Stopped { get; }
 
     /// <summary>The nodes that have a session in Consul.</summary>
     public IReadOnlySet<string> Running { get; }

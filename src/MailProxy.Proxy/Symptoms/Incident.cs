@@ -1,0 +1,136 @@
+namespace MailProxy.Proxy.Symptoms;
+
+/// <summary>
+/// A fault from its discovery until attempts succeed again. It keeps what was usual before, so that a lasting fault does not become
+/// the new normal. Not thread-safe.
+/// </summary>
+internal sealed class Incident
+{
+    // The fault is over if so many of its failures were to be expected, and less than a quarter of them came.
+    // Where most attempts fail, chance plays a smaller part.
+    private const int MissingFailures = 20;
+    private const int MissingFailuresOfOutage = 5;
+    private const double ShareOfOutage = 0.75;
+
+    // A single burst, as when a store restarts, is no problem. So this many failures must follow the discovery.
+    private const int Confirming = 3;
+
+    // A longer fault may have filled the history before it was discovered.
+    private const double MostUsualForEachSuccess = 0.25;
+    private const int MostSteps = 90;
+    private const int StepsOfAMinute = 60 / OutcomeStep.Seconds;
+
+    // Without a further attempt, nobody knows whether the fault lasts. Senders usually try again within 5 minutes.
+    private static readonly TimeSpan Memory = TimeSpan.FromMinutes(6);
+
+    private readonly Suspicion _found;
+    private readonly Dictionary<FailureClass, int> _usual;
+    private readonly int _usualSteps;
+    private readonly int _usualSuccesses;
+    private readonly DateTimeOffset _since;
+
+    // The oldest first, without those in which nothing happened.
+    private readonly List<OutcomeStep> _steps;
+    private DateTimeOffset _lastFailure;
+    private int _confirmations;
+
+    public Incident(Suspicion found, List<OutcomeStep> before, List<OutcomeStep> during)
+    {
+        _found = found;
+        _usual = before.SelectMany(step => step.Classes).Distinct()
+            .ToDictionary(failures => failures, failures => before.Sum(step => step.CountOf(failures)));
+        _usualSteps = Math.Max(1, before.Count);
+        _usualSuccesses = Math.Max(1, before.Sum(step => step.Successes));
+        _steps = during.FindAll(HasAttempts);
+        _since = (_steps.Find(step => FailuresIn(step) > 0) ?? during[0]).End.AddSeconds(-OutcomeStep.Seconds);
+    }
+
+    public void Add(OutcomeStep step)
+    {
+        if (!HasAttempts(step))
+        {
+            return;
+        }
+
+        _steps.Add(step);
+        _steps.RemoveRange(0, Math.Max(0, _steps.Count - MostSteps));
+        if (FailuresIn(step) is > 0 and var failures)
+        {
+            _confirmations = Math.Min(Confirming, _confirmations + failures);
+            _lastFailure = step.End;
+        }
+    }
+
+    /// <summary>Judges by the fewest of the latest steps that have enough attempts.</summary>
+    public bool IsOver()
+    {
+        for (var count = 1; count <= _steps.Count; count++)
+        {
+            var latest = _steps[^count..];
+            var successes = latest.Sum(step => step.Successes);
+
+            // A wave of unknown clients may outlast the fault.
+            var usualSuccesses = (double)_usualSuccesses * count / _usualSteps;
+            if (_found.OfUnknownClients.Count > 0 && successes >= Math.Max(MissingFailures, 0.9 * usualSuccesses))
+            {
+                return true;
+            }
+
+            // One user's own trouble must not keep the incident going.
+            var excess = UsersIn(latest).AreSeveral ? Math.Max(0, ExcessIn(latest).Sum(one => one.Excess)) : 0;
+            var ifItLasted = _found.Share * (successes + excess);
+            if (ifItLasted >= (_found.Share >= ShareOfOutage ? MissingFailuresOfOutage : MissingFailures))
+            {
+                return excess < ifItLasted / 4;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns null until the fault is confirmed, and while nobody tries.</summary>
+    public FailingAttempts? Describe(DateTimeOffset now, IReadOnlyDictionary<OutcomeCode, string> details)
+    {
+        var last = _steps.FindLastIndex(step => FailuresIn(step) > 0);
+        if (_confirmations < Confirming || now - _lastFailure >= Memory || last < 0)
+        {
+            return null;
+        }
+
+        var latest = _steps[Math.Max(0, last + 1 - StepsOfAMinute)..];
+        var commonest = ExcessIn(latest).MaxBy(one => one.Excess).Code;
+        var failures = latest.Sum(FailuresIn);
+        var attempts = failures + latest.Sum(step => step.Successes);
+        return new(commonest, details.GetValueOrDefault(commonest, ""), failures, attempts, _since, _lastFailure);
+    }
+
+    private bool Counts(FailureClass failures) => failures.IsKnown || _found.OfUnknownClients.Contains(failures.Code);
+
+    private int FailuresIn(OutcomeStep step) => step.Classes.Where(Counts).Sum(step.CountOf);
+
+    private UserSet UsersIn(List<OutcomeStep> steps) =>
+        steps.SelectMany(step => step.Classes.Where(Counts).Select(step.UsersOf)).Aggregate(default(UserSet), (all, some) => all.With(some));
+
+    private bool HasAttempts(OutcomeStep step) => step.Successes > 0 || FailuresIn(step) > 0;
+
+    // Some failures come at a steady rate, and others with the traffic.
+    private List<(OutcomeCode Code, double Excess)> ExcessIn(List<OutcomeStep> steps)
+    {
+        var successes = steps.Sum(step => step.Successes);
+        var excess = new List<(OutcomeCode, double)>();
+        foreach (var failures in steps.SelectMany(step => step.Classes).Distinct().Where(Counts))
+        {
+            double usual = _usual.GetValueOrDefault(failures);
+            var byTime = usual / _usualSteps * steps.Count;
+            var byTraffic = Math.Min(MostUsualForEachSuccess, usual / _usualSuccesses) * successes;
+            excess.Add((failures.Code, steps.Sum(step => step.CountOf(failures)) - Math.Max(byTime, byTraffic)));
+        }
+
+        return excess;
+    }
+}
+
+/// <param name="Detail">About the last failure with the commonest outcome. It may be empty.</param>
+/// <param name="Failures">In the last minute that had failures, like <paramref name="Attempts"/>.</param>
+/// <param name="Last">The end of the last step with a failure.</param>
+public sealed record FailingAttempts(OutcomeCode Commonest, string Detail, int Failures, int Attempts, DateTimeOffset Since, DateTimeOffset Last);

@@ -1,0 +1,46 @@
+namespace MailProxy.Proxy.Symptoms;
+
+/// <summary>One way in which a connection, a login, a session, a recipient or an HTTP request can fail.</summary>
+/// <param name="name">As <c>status</c> and the manual print it.</param>
+public sealed class OutcomeCode(string name, FaultyPart part, OutcomeWeight weight, string meaning)
+{
+    public string Name => name;
+
+    /// <summary>A known problem of this part explains the failure.</summary>
+    public FaultyPart Part => part;
+
+    public OutcomeWeight Weight => weight;
+
+    public string Meaning => meaning;
+
+    public override string ToString() => name;
+}
+
+public enum FaultyPart
+{
+    Client,
+
+    /// <summary>The user's password or account.</summary>
+    Account,
+    Proxy,
+    Directory,
+    Routing,
+    Store,
+    Relay,
+    Milter,
+}
+
+/// <summary>Whose failures may show that something has stopped working.</summary>
+public enum OutcomeWeight
+{
+    /// <summary>Nobody's: an operator has ordered it, or the protocol has.</summary>
+    None,
+
+    /// <summary>Only those of clients that have succeeded before, because it is how brute force and address guessing end.</summary>
+    OnlyKnown,
+
+    Everybody,
+
+    /// <summary>Healthy clients end so too, so it counts only as those of unknown clients do: if it replaces the successes.</summary>
+    OnlyInCollapse,
+}

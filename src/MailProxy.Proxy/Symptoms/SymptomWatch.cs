@@ -1,0 +1,194 @@
+using System.Numerics;
+
+namespace MailProxy.Proxy.Symptoms;
+
+/// <summary>
+/// Notices that what worked has stopped working at a listener or a store, whatever the cause (docs/develop/symptoms.md). Thread-safe.
+/// </summary>
+public sealed class SymptomWatch(TimeProvider time)
+{
+    // A directory may name any address as a store. Further stores are watched only by way of the listeners.
+    private const int MostStores = 1_000;
+
+    // An address with so many users is a webmail server, a NAT or a load balancer.
+    private const int UsersOfASharedAddress = 5;
+
+    private static readonly AttemptKind[] Kinds = Enum.GetValues<AttemptKind>();
+
+    private readonly KnownClients _known = new();
+    private readonly ConcurrentDictionary<string, Subject> _listeners = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Subject> _stores = new(StringComparer.Ordinal);
+    private int _storeCount;
+    private uint _refusals;
+
+    public void Succeeded(in Attempt attempt)
+    {
+        var listener = ListenerOf(attempt);
+        var keys = KeysOf(attempt, listener);
+
+        // Many clients never say goodbye.
+        var ofGoodbye = KnownClients.KeyOf(keys.Client, 0);
+        if (attempt.HasGoodbye == true)
+        {
+            _known.Add(ofGoodbye, keys.User);
+        }
+        else if (attempt.HasGoodbye == false && _known.UsersOf(ofGoodbye) != 0)
+        {
+            Failed(attempt, OutcomeCodes.SessionDropped, $"{attempt.Name} has not logged out");
+            return;
+        }
+
+        var isKnown = attempt.IsProven;
+        if (!isKnown)
+        {
+            isKnown = _known.Add(keys.Client, keys.User);
+            _known.Add(keys.Address, keys.User);
+        }
+
+        if (attempt.Recipient is { } recipient)
+        {
+            _known.Add(KeyOfRecipient(recipient), keys.User);
+        }
+
+        listener.Of(attempt.Kind).Succeeded(keys.Client, keys.Address, isKnown);
+        StoreWatchOf(attempt)?.Succeeded(keys.Client, keys.Address, isKnown);
+    }
+
+    /// <param name="detail">For operators. It may have a client's text.</param>
+    public void Failed(in Attempt attempt, OutcomeCode code, string detail)
+    {
+        if (code.Weight == OutcomeWeight.None)
+        {
+            return;
+        }
+
+        var listener = ListenerOf(attempt);
+        var keys = KeysOf(attempt, listener);
+        var earlierUsers = _known.UsersOf(keys.Client);
+        var failure = new FailureClass(code, IsKnown: (attempt.IsProven || earlierUsers != 0) && code.Weight != OutcomeWeight.OnlyInCollapse);
+
+        // The successes of other users there do not show that this one is served.
+        var client = keys.Client;
+        if (code == OutcomeCodes.ConnectionLimit && BitOperations.PopCount(earlierUsers) is >= UsersOfASharedAddress and var sharing)
+        {
+            client = KnownClients.KeyOf(client, Interlocked.Increment(ref _refusals) % (uint)sharing);
+        }
+
+        var (users, now) = (UsersOf(attempt, earlierUsers), time.GetUtcNow());
+        listener.Of(attempt.Kind).Failed(failure, new(client, keys.Address, users), detail, now);
+        if (code.Part == FaultyPart.Store)
+        {
+            StoreWatchOf(attempt)?.Failed(failure, new(client, keys.Address, users), detail, now);
+        }
+    }
+
+    /// <summary>True if mail for this address was taken lately.</summary>
+    public bool HasTakenMailFor(string recipient) => _known.UsersOf(KeyOfRecipient(recipient)) != 0;
+
+    /// <summary>Call this every 10 s.</summary>
+    public void EndStep(WatchOptions options)
+    {
+        var now = time.GetUtcNow();
+        foreach (var subject in _listeners.Values.Concat(_stores.Values))
+        {
+            foreach (var (_, watch) in subject.Watches)
+            {
+                watch.EndStep(now, options);
+            }
+        }
+    }
+
+    public IEnumerable<Symptom> Find() => SymptomsOf(_stores, areStores: true).Concat(SymptomsOf(_listeners, areStores: false));
+
+    private static IEnumerable<Symptom> SymptomsOf(ConcurrentDictionary<string, Subject> subjects, bool areStores) =>
+        from subject in subjects
+        from watched in subject.Value.Watches
+        let failing = watched.Watch.Failing
+        where failing is not null
+        select new Symptom(subject.Key, areStores, watched.Kind, failing);
+
+    // FNV-1a without the case of ASCII letters. The string's own hash differs in each process, and so would the verdicts.
+    private static int HashOf(string name)
+    {
+        var hash = 0x811C_9DC5;
+        foreach (var character in name)
+        {
+            hash = (hash ^ (character | 0x20U)) * 0x0100_0193;
+        }
+
+        return (int)(hash ^ (hash >> 16));
+    }
+
+    private static ulong KeyOfRecipient(string recipient) => KnownClients.KeyOf(0, (uint)HashOf(recipient));
+
+    // A submitter is the same at any address. A sending server is its address, whatever senders it names. Anybody else is a name at
+    // one address, for each kind of attempts, because some mail clients never end a session well.
+    private static (ulong Client, ulong Address, uint User) KeysOf(in Attempt attempt, Subject listener)
+    {
+        var address = KnownClients.KeyOf(listener.Key, ClientNetwork.Of(attempt.Client)?.Prefix ?? 0);
+        if (attempt.Kind == AttemptKind.IncomingMail || attempt.Name is not { } name)
+        {
+            return (address, address, attempt.Recipient is { } recipient ? UserSet.BitOf(HashOf(recipient)) : UserSet.Anybody);
+        }
+
+        var hash = HashOf(name);
+        var client = KnownClients.KeyOf(attempt.IsProven ? ~listener.Key : address, ((ulong)attempt.Kind << 32) | (uint)hash);
+        return (client, address, UserSet.BitOf(hash));
+    }
+
+    // Before a name, a failure stands for those who have used the address.
+    private static UserSet UsersOf(in Attempt attempt, uint earlierUsers)
+    {
+        var unnamed = earlierUsers == 0 ? UserSet.Anybody : earlierUsers;
+        var recipients = attempt.Recipient is { } recipient ? UserSet.BitOf(HashOf(recipient)) : UserSet.Anybody;
+        if (attempt.Kind == AttemptKind.IncomingMail)
+        {
+            return new(UserSet.Anybody, attempt.Recipient is null ? unnamed : recipients);
+        }
+
+        return new(attempt.Name is { } name ? UserSet.BitOf(HashOf(name)) : unnamed, recipients);
+    }
+
+    private Subject ListenerOf(in Attempt attempt) => _listeners.GetOrAdd(attempt.Listener, static name => new(name));
+
+    private OutcomeWatch? StoreWatchOf(in Attempt attempt)
+    {
+        if (string.IsNullOrEmpty(attempt.Store))
+        {
+            return null;
+        }
+
+        if (!_stores.TryGetValue(attempt.Store, out var store) && _storeCount < MostStores)
+        {
+            Interlocked.Increment(ref _storeCount);
+            store = _stores.GetOrAdd(attempt.Store, static name => new(name));
+        }
+
+        return store?.Of(attempt.Kind);
+    }
+
+    /// <summary>A listener or a store.</summary>
+    private sealed class Subject(string name)
+    {
+        private readonly OutcomeWatch?[] _watches = new OutcomeWatch?[Kinds.Length];
+
+        public ulong Key { get; } = KnownClients.KeyOf(1, (uint)HashOf(name));
+
+        public IEnumerable<(AttemptKind Kind, OutcomeWatch Watch)> Watches =>
+            Kinds.Where(kind => _watches[(int)kind] is not null).Select(kind => (kind, Of(kind)));
+
+        public OutcomeWatch Of(AttemptKind kind)
+        {
+            ref var watch = ref _watches[(int)kind];
+            if (watch is null)
+            {
+                Interlocked.CompareExchange(ref watch, new(areUnauthenticated: kind == AttemptKind.IncomingMail), null);
+            }
+
+            return watch!;
+        }
+    }
+}
+
+/// <param name="Subject">A store's id, or a listener's name.</param>
+public sealed record Symptom(string Subject, bool IsOfStore, AttemptKind Kind, FailingAttempts Failing);
