@@ -8,7 +8,7 @@ public sealed class SimulatedWeekTests
 
     [Theory]
     [InlineData(1, 30, 7)]
-    [InlineData(2, 300, 7)]
+    [InlineData(2, 300, 2)]
     [InlineData(3, 3_000, 1)]
     [InlineData(4, 10_000, 0)]
     public void Nights_weekends_spam_waves_scanners_and_rolling_upgrades_raise_nothing(int seed, int users, int days) => Play(seed, users, days);

@@ -38,7 +38,8 @@ internal static class ProblemList
         var problems = new List<ClusterProblem>();
         foreach (var same in byProblem)
         {
-            var isExplained = Causes[same.Key.Kind].Any(cause => byProblem.Contains((cause.Name, same.Key.Subject)));
+            var (kind, subject) = same.Key;
+            var isExplained = Causes[kind].Any(cause => byProblem[(cause.Name, subject)].Any());
             if (!isExplained)
             {
                 problems.Add(Word([.. same], nodes.Count));

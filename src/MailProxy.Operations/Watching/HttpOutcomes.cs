@@ -1,4 +1,3 @@
-using System.Net;
 using MailProxy.Http.Users;
 using MailProxy.Proxy.Failures;
 using MailProxy.Proxy.Symptoms;

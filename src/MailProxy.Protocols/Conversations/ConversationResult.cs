@@ -17,9 +17,3 @@ public enum ConversationResult
     /// <summary>The proxy cannot follow the conversation.</summary>
     Unknown,
 }
-
-/// <summary>A conversation that tells how it has gone.</summary>
-public interface IHasConversationResult
-{
-    ConversationResult Result { get; }
-}
