@@ -242,9 +242,10 @@ internal sealed class LmtpSession(
             return Transaction.MailAsync(argument);
         }
 
+        // The client may be a proxy that the settings lack, and a 5xx would make it bounce all mail.
         LmtpLog.NotTrusted(logger, Peer.Name);
         return MayStartTls
             ? Refuse(530, "5.7.0 Start TLS with a client certificate first.")
-            : Refuse(550, "5.7.1 This store accepts mail only from its proxies.");
+            : Refuse(451, "4.7.1 This store accepts mail only from its proxies.");
     }
 }

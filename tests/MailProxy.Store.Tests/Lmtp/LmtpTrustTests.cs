@@ -14,7 +14,7 @@ public sealed class LmtpTrustTests : LmtpServerFixture
         await using var stranger = await Dialogue.WithTlsAsync(server.ServeAsync, Certificates.OtherClient);
         await stranger.PlayAsync(Hello.Replace("S: 250-SIZE 2000\nS: 250 XCLIENT ADDR PORT SESSION TTL", "S: 250 SIZE 2000", StringComparison.Ordinal) + """
             C: MAIL FROM:<x@example.net>
-            S: 550 5.7.1 *
+            S: 451 4.7.1 *
             C: XCLIENT ADDR=192.0.2.1
             S: 550 5.7.1 *
             """);
