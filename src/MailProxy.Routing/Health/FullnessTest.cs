@@ -19,7 +19,7 @@ public sealed class FullnessTest(StoreHealthMonitor health, StoreHealthOptions o
         var load = ServiceLoad.At(server, service);
         var looking = health.LookAsync(store, service, server.For(service)!, Limit, stop);
         var isAlive = server.Endpoints.Any(endpoint => endpoint.Load.IsFull) || await health.Servers.LivesAsync(store, server, service, stop);
-        return await looking is { IsDefinite: false } && isAlive ? new(service, Greets: false, load.Connections) : null;
+        return await looking is { IsDefinite: false, IsLocal: false } && isAlive ? new(service, Greets: false, load.Connections) : null;
     }
 
     /// <summary>For a store whose logins fail after the greeting: names the limit that its sessions may have reached, or returns null.</summary>

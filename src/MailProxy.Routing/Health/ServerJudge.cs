@@ -152,7 +152,7 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
             problem = await LookAsync(store, server, service, cancellationToken);
         }
 
-        if (problem is { IsDefinite: false } && ExplainByLoad(server, service, run: null) is { } full)
+        if (problem is { IsDefinite: false, IsLocal: false } && ExplainByLoad(server, service, run: null) is { } full)
         {
             return full;
         }

@@ -181,6 +181,13 @@ public sealed class FullServiceTests : IDisposable
         Assert.Equal(isFull, await _monitor.Fullness.RunAsync(_store, First, StoreService.Imap, CancellationToken.None) is not null);
     }
 
+    [Fact]
+    public async Task A_proxy_without_local_ports_calls_no_service_full()
+    {
+        Open(Fail(StoreService.Imap, Port.Untried), 10);
+        Assert.Null(await _monitor.Fullness.RunAsync(_store, First, StoreService.Imap, CancellationToken.None));
+    }
+
     public void Dispose() => _monitor.Dispose();
 
     private EndpointHealth Fail(StoreService service, Port how)
