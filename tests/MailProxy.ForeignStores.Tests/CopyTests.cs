@@ -139,6 +139,19 @@ public sealed class CopyTests
         Assert.Equal(rig.Old.Disk[Alice, "INBOX"].UidValidity, rig.New.Disk[Alice, "INBOX"].UidValidity);
     }
 
+    [Theory]
+    [InlineData(2, 40)]
+    [InlineData(3, 640)]
+    public async Task Two_stalls_fit_into_a_hold_and_the_third_attempt_has_time_for_a_large_folder(int stalls, int seconds)
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        ((MemoryDovecot)rig.New).StallingBackups = stalls;
+
+        await rig.DoAsync(Move);
+
+        Assert.Equal(seconds, ((MemoryDovecot)rig.New).StalledSeconds);
+    }
+
     [Fact]
     public async Task Waiting_for_the_lock_of_an_earlier_backup_uses_up_no_attempts()
     {

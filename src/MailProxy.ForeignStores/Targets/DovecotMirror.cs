@@ -18,6 +18,9 @@ internal sealed class DovecotMirror(
     // With TLS, about one of 300 passes of Dovecot 2.3 stalls for good. Dovecot waits 600 s by default, which a store that indexes a large folder may need.
     public const int FirstStallSeconds = 20;
     private const int StallSeconds = 600;
+
+    // A second attempt is common, because mail changes during the first, and it may stall too.
+    private const int QuickAttempts = 2;
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(2);
 
@@ -168,7 +171,7 @@ internal sealed class DovecotMirror(
 
             // Without this, doveadm skips a folder whose counters are the same at both stores, even if its messages are not.
             ["fullSync"] = true,
-            ["timeout"] = attempt == 1 ? FirstStallSeconds : StallSeconds,
+            ["timeout"] = attempt <= QuickAttempts ? FirstStallSeconds : StallSeconds,
         };
         if (source.Skipped.Count > 0)
         {

@@ -75,6 +75,11 @@ internal sealed class MemoryDovecot : MemoryStore
     /// <summary>This many of the next backups find the user locked by another.</summary>
     public int LockedBackups { get; set; }
 
+    /// <summary>So many further backups stall until their timeout.</summary>
+    public int StallingBackups { get; set; }
+
+    public int StalledSeconds { get; private set; }
+
     /// <summary>The processes of doveadm that hold a connection, besides the one that answers.</summary>
     public List<int> HungPids { get; } = [];
 
@@ -170,6 +175,13 @@ internal sealed class MemoryDovecot : MemoryStore
         {
             LockedBackups--;
             return Fail(user, DovecotBackup.TemporaryFailure, $"Couldn't lock /home/{user}/.dovecot-sync.lock");
+        }
+
+        if (StallingBackups > 0 && given.ContainsKey("lockTimeout"))
+        {
+            StallingBackups--;
+            StalledSeconds += (int)given["timeout"]!;
+            return Fail(user, DovecotBackup.TemporaryFailure, "I/O has stalled");
         }
 
         var destination = Texts(given["destination"]).Single().Split(':');
