@@ -67,13 +67,20 @@ internal static class RoomOperations
             : context.Router.Stores.Where(store => store.State != StoreState.Offline && StoreKinds.Of(store) != StoreKind.Reference).ToList();
         var rooms = new SortedDictionary<string, StoreRoom>(StringComparer.Ordinal);
         var recorded = await context.Routes.Rooms.ListAsync(call.Stop);
+        IReadOnlyDictionary<string, long>? routed = null;
         foreach (var store in stores)
         {
             await context.Routes.Rooms.RequireRightAsync(store.Id, call.Stop);
             await call.Notes.WriteLineAsync($"Measuring {store.Id} ...");
             var room = await StoreRoom.MeasureAsync(context, store, call.Stop);
-            var earlier = request.AcceptLoss ? null : recorded.GetValueOrDefault(store.Id)?.Mail;
-            rooms[store.Id] = room with { Mail = room.Mail is { } count ? MailCount.After(earlier, count.Last, room.Measured) : earlier };
+            var mail = request.AcceptLoss ? null : recorded.GetValueOrDefault(store.Id)?.Mail;
+            if (room.Mail?.Last is { } census)
+            {
+                routed ??= await RoutedUsers.CountAsync(context, call.Stop);
+                mail = MailCount.After(mail, census with { Users = Math.Max(census.Users, routed.GetValueOrDefault(store.Id)) }, room.Measured);
+            }
+
+            rooms[store.Id] = room with { Mail = mail };
             await context.Routes.Rooms.WriteAsync(store.Id, rooms[store.Id], call.Stop);
         }
 
