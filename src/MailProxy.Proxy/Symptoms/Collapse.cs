@@ -18,6 +18,7 @@ internal sealed class Collapse(bool areUnauthenticated)
 
     // In steps. A history below five minutes has too few windows.
     private const int ShortHistory = 5 * Minute;
+    private const int LeastStepsForAMedian = 3;
     private const int Minute = 60 / OutcomeStep.Seconds;
 
     // In steps, from 20 s to 15 minutes. The less traffic there is, the longer the window that shows a collapse.
@@ -61,7 +62,8 @@ internal sealed class Collapse(bool areUnauthenticated)
         // hardly with the same size. Spam waves are so frequent that even this happens.
         var ofAll = risen.Sum(one => one.Excess);
         var isOutage = before.Count < ShortHistory ? successes == 0 : successes <= MostLeftInOutage * expected;
-        var isReplacement = !areUnauthenticated && successes <= MostLeftBesideUnknown * expected && ofAll <= MostFailuresForEachLost * lost;
+        var hasSameSize = successes <= MostLeftBesideUnknown * expected && ofAll <= MostFailuresForEachLost * lost;
+        var isReplacement = hasSameSize && !areUnauthenticated && before.Count >= LeastStepsForAMedian;
         var hasHistory = before.Sum(step => step.Successes) >= LeastHistoryBesideUnknown;
         if (isSudden && hasHistory && (isOutage || isReplacement) && ofAll >= Math.Max(options.LeastFaults, lost / 2))
         {
