@@ -14,12 +14,24 @@ internal static class StatusOperation
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, timeout.Token);
         var asking = call.Cluster.Proxies.AskAnyAsync((client, node, stop) => AskAsync(client, node, call.Cluster.Time, stop), call.Stop);
         var search = LastSearch.None;
-        var ofSearch = new StatusSource("the last search", async (_, stop) => (search = await LastSearch.ReadAsync(call.Cluster, stop)).Findings);
-        StatusSource[] sources = call.Cluster.Proxies.Consul is null ? [] : [.. StatusSource.OfConsul, ofSearch];
+        List<StatusSource> sources = [];
+        if (call.Cluster.Proxies.Consul is not null)
+        {
+            sources.AddRange(StatusSource.OfConsul);
+            sources.Add(new("the last search", ReadSearchAsync));
+        }
+
         var read = await Task.WhenAll(sources.Select(source => source.ReadAsync(call, limit.Token)));
         var answers = await asking;
         List<Finding> findings = [.. read.SelectMany(found => found), .. await CompareAsync(call, answers)];
         return ProblemList.Of(answers, findings, call.Cluster.Time.GetUtcNow()) with { LastSearch = search.Result };
+
+        // The answer also shows the search's result.
+        async Task<IEnumerable<Finding>> ReadSearchAsync(OperationCall _, CancellationToken stop)
+        {
+            search = await LastSearch.ReadAsync(call.Cluster, stop);
+            return search.Findings;
+        }
     }
 
     private static async Task<List<Finding>> CompareAsync(OperationCall call, IReadOnlyList<NodeAnswer<NodeFindings>> answers)
