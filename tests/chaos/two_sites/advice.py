@@ -69,4 +69,6 @@ def read_status(answer: Answer) -> Status:
 def commands_in(text: str, *beginnings: str) -> list[str]:
     """Returns the commands that begin with `mailproxy` and these words, without the prose that follows them."""
     pattern = rf"mailproxy (?:{'|'.join(beginnings)}) \S+@example\.org(?: --from [\w-]+| --[a-z-]+)*"
-    return [command.removesuffix(" --config") for command in re.findall(pattern, text)]
+
+    # The machines' `mailproxy` adds this option itself.
+    return re.findall(pattern, re.sub(r" --config \S+\.json", "", text))
