@@ -105,7 +105,12 @@ internal sealed class CollectedInstrument
 
     private CollectedSeries? Find(int hash, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
-        foreach (var series in _byHash.GetValueOrDefault(hash, []))
+        if (!_byHash.TryGetValue(hash, out var candidates))
+        {
+            return null;
+        }
+
+        foreach (var series in candidates)
         {
             if (series.Has(tags))
             {

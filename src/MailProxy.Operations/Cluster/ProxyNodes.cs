@@ -81,7 +81,7 @@ internal sealed class ProxyNodes : IDisposable
         }
     }
 
-    /// <summary>Finds the move that makes a user's logins wait. Returns null if the user is not being moved, or if Consul does not answer.</summary>
+    /// <summary>Finds the move that makes a user's logins wait. Returns null if the user is not being moved.</summary>
     public async Task<MoveListing?> FindMoveAsync(string user, CancellationToken cancellationToken)
     {
         if (Consul is null)
@@ -91,30 +91,15 @@ internal sealed class ProxyNodes : IDisposable
 
         using var timeout = new CancellationTokenSource(Patience, Time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-        try
-        {
-            using var ledger = new MoveLedger(_config.Consul, Time);
-            return await ledger.PinAsync(user, limit.Token) is { Move: { } id } ? await ledger.FindAsync(id, limit.Token) : null;
-        }
-        catch (Exception exception) when (exception is ConsulException or MoveException
-            || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
-        {
-            return null;
-        }
+        using var ledger = new MoveLedger(_config.Consul, Time);
+        return await ledger.PinAsync(user, limit.Token) is { Move: { } id } ? await ledger.FindAsync(id, limit.Token) : null;
     }
 
-    /// <summary>Finds a failover that waits for proxies. Returns null if the store has none, or if Consul does not answer.</summary>
+    /// <summary>Finds a failover that waits for proxies. Returns null if the store has none.</summary>
     public async Task<StoppedTakeover?> FindFailoverAsync(string store, CancellationToken cancellationToken)
     {
-        try
-        {
-            var listings = Servers is null ? [] : await Servers.ListAsync(cancellationToken);
-            return listings.Where(listing => listing.Store == store).SelectMany(listing => listing.Waits).FirstOrDefault();
-        }
-        catch (ConsulException)
-        {
-            return null;
-        }
+        var listings = Servers is null ? [] : await Servers.ListAsync(cancellationToken);
+        return listings.Where(listing => listing.Store == store).SelectMany(listing => listing.Waits).FirstOrDefault();
     }
 
     /// <summary>Sends a request to all proxies at the same time, or to one proxy.</summary>

@@ -1,5 +1,6 @@
 using MailProxy.Operations.Diagnostics;
 using MailProxy.Operations.Locating;
+using MailProxy.Routing.Places;
 
 namespace MailProxy.Operations.Users;
 
@@ -21,14 +22,11 @@ internal static class UserOperations
             return new(user, null, null, [], answers.Unanswered());
         }
 
-        var move = told.Any(Diagnosis.IsHeld) ? await nodes.FindMoveAsync(first.Name, call.Stop) : null;
         var waiting = told.Where(Diagnosis.IsHeld).Select(Diagnosis.RouteOf).FirstOrDefault(route => route?.Place is not null);
-        var failover = waiting?.Store is { } store ? await nodes.FindFailoverAsync(store, call.Stop) : null;
-        var config = call.Cluster.File.IsNamed ? $" --config {call.Cluster.File.Path}" : "";
-        var diagnosis = Diagnosis.Of(user, told, move, call.Cluster.Time.GetUtcNow(), config, failover);
+        var diagnosis = await DiagnoseWithConsulAsync(call, user, told, waiting?.Store);
         if (diagnosis.Cause == WhyCause.None && answers.All(answer => answer.Value is null || answer.Proxy.ServesNobody))
         {
-            diagnosis = new(WhyCause.NoProxy, "No proxy that serves users answers.", $"To do: mailproxy status{config}");
+            diagnosis = new(WhyCause.NoProxy, "No proxy that serves users answers.", $"To do: mailproxy status{ConfigOptionOf(call)}");
         }
 
         // A server that hangs would delay an answer that is known already.
@@ -88,5 +86,28 @@ internal static class UserOperations
         var (hold, isHeld) = (new UserHold(context), request is HoldUserRequest);
         var (name, store) = await (isHeld ? hold.HoldAsync(request.User, call.Stop) : hold.ReleaseAsync(request.User, call.Stop));
         return new(name, store, isHeld ? "held" : "active") { Unreached = await UnreachedProxies.DescribeAsync(call) };
+    }
+
+    private static string ConfigOptionOf(OperationCall call) => call.Cluster.File.IsNamed ? $" --config {call.Cluster.File.Path}" : "";
+
+    /// <summary>The proxies know that a user's logins wait. Only Consul knows how far the move or the failover is.</summary>
+    /// <param name="waitingAt">The store for whose servers the logins wait, or null.</param>
+    private static async Task<Diagnosis> DiagnoseWithConsulAsync(OperationCall call, string user, IReadOnlyList<AdminUser> told, string? waitingAt)
+    {
+        var (nodes, config) = (call.Cluster.Proxies, ConfigOptionOf(call));
+        var diagnosis = Diagnosis.Of(user, told, null, call.Cluster.Time.GetUtcNow(), config);
+        if (diagnosis.Cause != WhyCause.Held)
+        {
+            return diagnosis;
+        }
+
+        var move = nodes.FindMoveAsync(told[0].Name, call.Stop);
+        var failover = waitingAt is null ? Task.FromResult<StoppedTakeover?>(null) : nodes.FindFailoverAsync(waitingAt, call.Stop);
+        if (await FailedReads.ReasonOfAsync(Task.WhenAll(move, failover), call.Stop) is { } reason)
+        {
+            return diagnosis with { Explanation = $"{diagnosis.Explanation} Consul could not be asked for more: {reason.TrimEnd('.')}." };
+        }
+
+        return Diagnosis.Of(user, told, await move, call.Cluster.Time.GetUtcNow(), config, await failover);
     }
 }

@@ -9,10 +9,17 @@ internal sealed class Collapse(bool areUnauthenticated)
 {
     // The successes have collapsed if no more than this share of the expected ones is left.
     private const double MostLeft = 0.8;
-    private const double MostLeftBesideUnknown = 0.6;
+
+    // Anybody can add failures of unknown clients. So they count only if the successes have nearly stopped, or if they have fallen
+    // deeply and about as many failures have come in their place.
     private const double MostLeftInOutage = 0.1;
+    private const double MostLeftBesideUnknown = 0.6;
     private const double MostFailuresForEachLost = 1.5;
+
+    // In successes. With fewer, a listener that has hardly been used would seem to collapse at the first scan.
     private const int LeastHistoryBesideUnknown = 25;
+
+    // In the unit of Chance.SurpriseOf: once in 160,000, and once in 3,000. Both must happen together.
     private const double LeastSurpriseOfSuccesses = 12;
     private const double LeastSurpriseOfFailures = 8;
 

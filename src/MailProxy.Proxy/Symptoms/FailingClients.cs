@@ -13,8 +13,15 @@ internal sealed class FailingClients(bool areUnauthenticated)
 
     // So a client that keeps trying weighs no more than three.
     private const int MostFailuresOfOne = 3;
+
+    // So many successes of new clients stand in for the usual attempts, until known clients have come as often.
     private const int FirstSuccesses = 40;
+
+    // Refused accounts show a fault only if they are of so many users and addresses, or if they are a large share.
     private const int ManyAccounts = 5;
+    private const int ManyAddresses = 3;
+
+    // In the unit of Chance.SurpriseOf: once in nine million. The rule is asked every 10 s, for each listener and store.
     private const double LeastSurprise = 16;
 
     // After so many, a client that has stopped trying belongs to no fault.
@@ -45,19 +52,17 @@ internal sealed class FailingClients(bool areUnauthenticated)
     private double UsualShare =>
         (_usualFailures + (2 * Math.Sqrt(_usualFailures)) + 1) / (Math.Max(_usualAttempts, Math.Min(_successes, FirstSuccesses)) + 1);
 
-    public void Succeeded(ulong client, ulong address, bool isKnown)
+    /// <param name="ofKnown">How many of them were of clients that had succeeded before.</param>
+    public void AddSuccesses(int count, int ofKnown)
     {
-        _successes++;
-        if (_failing.Count > 0)
-        {
-            _failing.Remove(client);
-            _failing.Remove(address);
-        }
+        _successes += count;
+        Learn(ofKnown, failures: 0);
+    }
 
-        if (isKnown)
-        {
-            Learn(failures: 0);
-        }
+    public void Recovered(ulong client, ulong address)
+    {
+        _failing.Remove(client);
+        _failing.Remove(address);
     }
 
     public void Failed(FailedClient failed, OutcomeCode code, DateTimeOffset now)
@@ -73,7 +78,7 @@ internal sealed class FailingClients(bool areUnauthenticated)
         {
             client.Failures++;
             client.Counted = now;
-            Learn(failures: 1);
+            Learn(attempts: 1, failures: 1);
         }
 
         client.Last = now;
@@ -89,45 +94,56 @@ internal sealed class FailingClients(bool areUnauthenticated)
     public Suspicion? Find(DateTimeOffset now, WatchOptions options)
     {
         ForgetOld(now);
-        var (clients, failures, refusedAccounts, addresses, users) = (0, 0, 0, 0U, default(UserSet));
+        var group = default(Group);
         foreach (var client in _failing.Values.OrderByDescending(client => (client.SuccessesBefore, client.Since)))
         {
-            clients++;
-            failures += client.Failures;
-            refusedAccounts += client.IsRefusedAccount ? 1 : 0;
-            addresses |= client.AddressBit;
-            users = users.With(client.Users);
-            var successes = _successes - client.SuccessesBefore;
-            var steps = 1 + (int)((now - client.Since).TotalSeconds / OutcomeStep.Seconds);
-            var haveSuccessesStopped = successes == 0 && steps * _successes >= options.LeastFaults * _steps;
-            if (areUnauthenticated && !haveSuccessesStopped)
+            group = group.With(client);
+            if (Judge(group, client, now, options) is { } suspicion)
             {
-                continue;
-            }
-
-            // A few users may well change their passwords at the same time, and brute force may come through webmail.
-            var areAccounts = 2 * refusedAccounts > clients;
-            var areManyAccounts = BitOperations.PopCount(users.Actors) >= ManyAccounts && BitOperations.PopCount(addresses) > 2;
-            var needsLargeShare = now - client.Since > ShortWhile || (areAccounts && !areManyAccounts);
-            var leastPercent = needsLargeShare ? options.RefusedUsersPercent : options.FaultPercent;
-
-            var attempts = failures + successes;
-            var expected = client.UsualShareBefore * attempts;
-            var share = (failures - expected) / attempts;
-            var areMany = clients >= options.LeastFaults && users.AreSeveral && 100 * share >= leastPercent;
-
-            // Single failures among many successes are common, so they must be far clearer.
-            var areRepeated = failures >= 2 * clients || failures >= successes;
-            if (areMany && Chance.SurpriseOf(failures, expected) >= (areRepeated ? LeastSurprise : 2 * LeastSurprise))
-            {
-                return new(steps, share, []);
+                return suspicion;
             }
         }
 
         return null;
     }
 
-    private void Learn(int failures)
+    private static int LeastPercentOf(Group group, TimeSpan lasted, WatchOptions options)
+    {
+        // A few users may well change their passwords at the same time, and brute force may come through webmail.
+        var areAccounts = 2 * group.RefusedAccounts > group.Clients;
+        var areManyAccounts = BitOperations.PopCount(group.Users.Actors) >= ManyAccounts
+            && BitOperations.PopCount(group.Addresses) >= ManyAddresses;
+        var needsLargeShare = lasted > ShortWhile || (areAccounts && !areManyAccounts);
+        return needsLargeShare ? options.RefusedUsersPercent : options.FaultPercent;
+    }
+
+    /// <param name="first">The client of the group that began to fail first.</param>
+    private Suspicion? Judge(Group group, Client first, DateTimeOffset now, WatchOptions options)
+    {
+        var lasted = now - first.Since;
+        var successes = _successes - first.SuccessesBefore;
+        var steps = 1 + (int)(lasted.TotalSeconds / OutcomeStep.Seconds);
+        var haveSuccessesStopped = successes == 0 && steps * _successes >= options.LeastFaults * _steps;
+        if (areUnauthenticated && !haveSuccessesStopped)
+        {
+            return null;
+        }
+
+        var attempts = group.Failures + successes;
+        var expected = first.UsualShareBefore * attempts;
+        var share = (group.Failures - expected) / attempts;
+        if (group.Clients < options.LeastFaults || !group.Users.AreSeveral || 100 * share < LeastPercentOf(group, lasted, options))
+        {
+            return null;
+        }
+
+        // Single failures among many successes are common, so they must be far clearer.
+        var areRepeated = group.Failures >= 2 * group.Clients || group.Failures >= successes;
+        var leastSurprise = areRepeated ? LeastSurprise : 2 * LeastSurprise;
+        return Chance.SurpriseOf(group.Failures, expected) >= leastSurprise ? new(steps, share, []) : null;
+    }
+
+    private void Learn(int attempts, int failures)
     {
         if (!IsLearning)
         {
@@ -135,8 +151,8 @@ internal sealed class FailingClients(bool areUnauthenticated)
         }
 
         _usualFailures += failures;
-        _usualAttempts++;
-        if (_usualAttempts > UsualAttempts)
+        _usualAttempts += attempts;
+        while (_usualAttempts > UsualAttempts)
         {
             _usualFailures /= 2;
             _usualAttempts /= 2;
@@ -166,6 +182,15 @@ internal sealed class FailingClients(bool areUnauthenticated)
         {
             _failing.Remove(key);
         }
+    }
+
+    /// <summary>The clients that have begun to fail since some moment.</summary>
+    /// <param name="Addresses">A bit for each, as for users.</param>
+    private readonly record struct Group(int Clients, int Failures, int RefusedAccounts, uint Addresses, UserSet Users)
+    {
+        public Group With(Client client) => new(
+            Clients + 1, Failures + client.Failures, RefusedAccounts + (client.IsRefusedAccount ? 1 : 0),
+            Addresses | client.AddressBit, Users.With(client.Users));
     }
 
     private sealed record Client(DateTimeOffset Since, long SuccessesBefore, double UsualShareBefore, uint AddressBit)

@@ -21,6 +21,18 @@ internal sealed class KnownClients
         return key ^ (key >> 31);
     }
 
+    /// <summary>FNV-1a without the case of ASCII letters. The string's own hash differs in each process, and so would the verdicts.</summary>
+    public static int HashOf(string name)
+    {
+        var hash = 0x811C_9DC5;
+        foreach (var character in name)
+        {
+            hash = (hash ^ (character | 0x20U)) * 0x0100_0193;
+        }
+
+        return (int)(hash ^ (hash >> 16));
+    }
+
     /// <summary>Returns the users who have succeeded with this key (<see cref="UserSet"/>), or 0 if there are none.</summary>
     public uint UsersOf(ulong key) => IndexOf(key) is >= 0 and var index ? (uint)_entries[index] : 0;
 

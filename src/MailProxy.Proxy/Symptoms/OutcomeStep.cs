@@ -26,9 +26,9 @@ internal sealed class OutcomeStep
 
     public UserSet UsersOf(FailureClass failures) => _failures?.GetValueOrDefault(failures).Users ?? default;
 
-    public void AddSuccess()
+    public void AddSuccesses(int count)
     {
-        Successes++;
+        Successes += count;
         _failuresSinceSuccess = 0;
     }
 

@@ -17,15 +17,26 @@ internal sealed class OutcomeWatch(bool areUnauthenticated)
     private Incident? _incident;
     private volatile FailingAttempts? _failing;
 
+    // Most attempts succeed, so their threads must not wait for each other. The next failure, or the end of the step, takes these over.
+    private int _successesOfKnown;
+    private int _successesOfNew;
+    private volatile bool _hasFailingClients;
+
     /// <summary>As of the end of the last step. Null if all is well.</summary>
     public FailingAttempts? Failing => _failing;
 
     public void Succeeded(ulong client, ulong address, bool isKnown)
     {
+        Interlocked.Increment(ref isKnown ? ref _successesOfKnown : ref _successesOfNew);
+        if (!_hasFailingClients)
+        {
+            return;
+        }
+
         lock (_gate)
         {
-            _step.AddSuccess();
-            _clients.Succeeded(client, address, isKnown);
+            _clients.Recovered(client, address);
+            _hasFailingClients = _clients.Count > 0;
         }
     }
 
@@ -33,6 +44,7 @@ internal sealed class OutcomeWatch(bool areUnauthenticated)
     {
         lock (_gate)
         {
+            TakeSuccesses();
             _step.Add(failure, client.Users);
 
             // Spam for closed accounts goes on all night, so it counts only in a collapse.
@@ -40,6 +52,7 @@ internal sealed class OutcomeWatch(bool areUnauthenticated)
             if (failure.IsKnown && !mayBeSpam)
             {
                 _clients.Failed(client, failure.Code, now);
+                _hasFailingClients = true;
             }
 
             // What a scanner has sent must not hide what users meet.
@@ -54,6 +67,7 @@ internal sealed class OutcomeWatch(bool areUnauthenticated)
     {
         lock (_gate)
         {
+            TakeSuccesses();
             var ended = _step;
             ended.End = now;
             _step = new();
@@ -78,6 +92,17 @@ internal sealed class OutcomeWatch(bool areUnauthenticated)
 
             _clients.IsLearning = _incident is null;
             _failing = _incident?.Describe(now, _details);
+        }
+    }
+
+    private void TakeSuccesses()
+    {
+        var ofKnown = Interlocked.Exchange(ref _successesOfKnown, 0);
+        var all = ofKnown + Interlocked.Exchange(ref _successesOfNew, 0);
+        if (all > 0)
+        {
+            _step.AddSuccesses(all);
+            _clients.AddSuccesses(all, ofKnown);
         }
     }
 

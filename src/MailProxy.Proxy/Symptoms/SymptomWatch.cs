@@ -13,12 +13,9 @@ public sealed class SymptomWatch(TimeProvider time)
     // An address with so many users is a webmail server, a NAT or a load balancer.
     private const int UsersOfASharedAddress = 5;
 
-    private static readonly AttemptKind[] Kinds = Enum.GetValues<AttemptKind>();
-
     private readonly KnownClients _known = new();
-    private readonly ConcurrentDictionary<string, Subject> _listeners = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, Subject> _stores = new(StringComparer.Ordinal);
-    private int _storeCount;
+    private readonly WatchedSubjects _listeners = new(int.MaxValue);
+    private readonly WatchedSubjects _stores = new(MostStores);
     private uint _refusals;
 
     public void Succeeded(in Attempt attempt)
@@ -89,7 +86,7 @@ public sealed class SymptomWatch(TimeProvider time)
     public void EndStep(WatchOptions options)
     {
         var now = time.GetUtcNow();
-        foreach (var subject in _listeners.Values.Concat(_stores.Values))
+        foreach (var subject in _listeners.All.Concat(_stores.All))
         {
             foreach (var (_, watch) in subject.Watches)
             {
@@ -100,38 +97,29 @@ public sealed class SymptomWatch(TimeProvider time)
 
     public IEnumerable<Symptom> Find() => SymptomsOf(_stores, areStores: true).Concat(SymptomsOf(_listeners, areStores: false));
 
-    private static IEnumerable<Symptom> SymptomsOf(ConcurrentDictionary<string, Subject> subjects, bool areStores) =>
-        from subject in subjects
-        from watched in subject.Value.Watches
+    private static IEnumerable<Symptom> SymptomsOf(WatchedSubjects subjects, bool areStores) =>
+        from subject in subjects.All
+        from watched in subject.Watches
         let failing = watched.Watch.Failing
         where failing is not null
-        select new Symptom(subject.Key, areStores, watched.Kind, failing);
+        select new Symptom(subject.Name, areStores, watched.Kind, failing);
 
-    // FNV-1a without the case of ASCII letters. The string's own hash differs in each process, and so would the verdicts.
-    private static int HashOf(string name)
-    {
-        var hash = 0x811C_9DC5;
-        foreach (var character in name)
-        {
-            hash = (hash ^ (character | 0x20U)) * 0x0100_0193;
-        }
+    private static ulong KeyOfRecipient(string recipient) => KnownClients.KeyOf(0, (uint)KnownClients.HashOf(recipient));
 
-        return (int)(hash ^ (hash >> 16));
-    }
-
-    private static ulong KeyOfRecipient(string recipient) => KnownClients.KeyOf(0, (uint)HashOf(recipient));
+    private static uint RecipientBitOf(in Attempt attempt) =>
+        attempt.Recipient is { } recipient ? UserSet.BitOf(KnownClients.HashOf(recipient)) : UserSet.Anybody;
 
     // A submitter is the same at any address. A sending server is its address, whatever senders it names. Anybody else is a name at
     // one address, for each kind of attempts, because some mail clients never end a session well.
-    private static (ulong Client, ulong Address, uint User) KeysOf(in Attempt attempt, Subject listener)
+    private static (ulong Client, ulong Address, uint User) KeysOf(in Attempt attempt, WatchedSubject listener)
     {
         var address = KnownClients.KeyOf(listener.Key, ClientNetwork.Of(attempt.Client)?.Prefix ?? 0);
         if (attempt.Kind == AttemptKind.IncomingMail || attempt.Name is not { } name)
         {
-            return (address, address, attempt.Recipient is { } recipient ? UserSet.BitOf(HashOf(recipient)) : UserSet.Anybody);
+            return (address, address, RecipientBitOf(attempt));
         }
 
-        var hash = HashOf(name);
+        var hash = KnownClients.HashOf(name);
         var client = KnownClients.KeyOf(attempt.IsProven ? ~listener.Key : address, ((ulong)attempt.Kind << 32) | (uint)hash);
         return (client, address, UserSet.BitOf(hash));
     }
@@ -140,54 +128,19 @@ public sealed class SymptomWatch(TimeProvider time)
     private static UserSet UsersOf(in Attempt attempt, uint earlierUsers)
     {
         var unnamed = earlierUsers == 0 ? UserSet.Anybody : earlierUsers;
-        var recipients = attempt.Recipient is { } recipient ? UserSet.BitOf(HashOf(recipient)) : UserSet.Anybody;
+        var recipients = RecipientBitOf(attempt);
         if (attempt.Kind == AttemptKind.IncomingMail)
         {
             return new(UserSet.Anybody, attempt.Recipient is null ? unnamed : recipients);
         }
 
-        return new(attempt.Name is { } name ? UserSet.BitOf(HashOf(name)) : unnamed, recipients);
+        return new(attempt.Name is { } name ? UserSet.BitOf(KnownClients.HashOf(name)) : unnamed, recipients);
     }
 
-    private Subject ListenerOf(in Attempt attempt) => _listeners.GetOrAdd(attempt.Listener, static name => new(name));
+    private WatchedSubject ListenerOf(in Attempt attempt) => _listeners.Of(attempt.Listener)!;
 
-    private OutcomeWatch? StoreWatchOf(in Attempt attempt)
-    {
-        if (string.IsNullOrEmpty(attempt.Store))
-        {
-            return null;
-        }
-
-        if (!_stores.TryGetValue(attempt.Store, out var store) && _storeCount < MostStores)
-        {
-            Interlocked.Increment(ref _storeCount);
-            store = _stores.GetOrAdd(attempt.Store, static name => new(name));
-        }
-
-        return store?.Of(attempt.Kind);
-    }
-
-    /// <summary>A listener or a store.</summary>
-    private sealed class Subject(string name)
-    {
-        private readonly OutcomeWatch?[] _watches = new OutcomeWatch?[Kinds.Length];
-
-        public ulong Key { get; } = KnownClients.KeyOf(1, (uint)HashOf(name));
-
-        public IEnumerable<(AttemptKind Kind, OutcomeWatch Watch)> Watches =>
-            Kinds.Where(kind => _watches[(int)kind] is not null).Select(kind => (kind, Of(kind)));
-
-        public OutcomeWatch Of(AttemptKind kind)
-        {
-            ref var watch = ref _watches[(int)kind];
-            if (watch is null)
-            {
-                Interlocked.CompareExchange(ref watch, new(areUnauthenticated: kind == AttemptKind.IncomingMail), null);
-            }
-
-            return watch!;
-        }
-    }
+    private OutcomeWatch? StoreWatchOf(in Attempt attempt) =>
+        string.IsNullOrEmpty(attempt.Store) ? null : _stores.Of(attempt.Store)?.Of(attempt.Kind);
 }
 
 /// <param name="Subject">A store's id, or a listener's name.</param>

@@ -66,6 +66,7 @@ public sealed class ConsulAwayTests(DevClusterFixture cluster)
                 while (output.Contains("Nothing keeps", StringComparison.Ordinal));
                 Assert.Contains($"A move holds {user}, so logins wait", output, StringComparison.Ordinal);
                 Assert.Equal(isAway, output.Contains(Away, StringComparison.Ordinal));
+                Assert.Equal(isAway, output.Contains("Consul could not be asked for more: ", StringComparison.Ordinal));
             }
         }
         finally
