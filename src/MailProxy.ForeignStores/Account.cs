@@ -34,6 +34,9 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
 
     public string Name => name;
 
+    /// <summary>The name for which the store's certificate must be valid. Null for its address.</summary>
+    public string? CertificateName => logins.CertificateNameOf(node);
+
     public bool HasPop3 => node.Ports.ContainsKey(StoreService.Pop3) || node.Ports.ContainsKey(StoreService.Pop3s);
 
     public bool HasSieve => node.Ports.ContainsKey(StoreService.Sieve);

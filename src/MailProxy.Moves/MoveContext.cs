@@ -168,6 +168,7 @@ internal sealed class MoveContext(
             _routing.Borrow(ProxyRoutes);
         }
 
+        _routing.Fix(stores.FixedStores);
         _routing.Start();
     }
 
@@ -181,6 +182,9 @@ internal sealed class MoveContext(
 /// <param name="Authorities">The certificate authorities to trust for the stores' certificates, or null to trust the system's list.</param>
 internal sealed record StoreReach(X509Certificate2? ClientCertificate, X509Certificate2Collection? Authorities, CopyTools Copying, IForeignStores Foreign)
 {
+    /// <summary>The stores whose registrations must agree with the settings.</summary>
+    public IReadOnlyList<FixedStore> FixedStores { get; init; } = [];
+
     /// <summary>Carries the requests to the move API and to doveadm. Null for HTTPS over TCP.</summary>
     public HttpMessageHandler? Network { get; init; }
 

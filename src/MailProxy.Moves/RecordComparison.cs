@@ -1,7 +1,10 @@
+using MailProxy.Moves.OldCopies;
+
 namespace MailProxy.Moves;
 
 /// <summary>
-/// Compares the record of an interrupted move with both stores. The record is only a hint, because Consul or a store may have been restored.
+/// Compares the record of an interrupted move with the user's route and both stores. The record is only a hint, because Consul or a store may have
+/// been restored, and because a proxy's token can write it.
 /// </summary>
 internal static class RecordComparison
 {
@@ -11,6 +14,11 @@ internal static class RecordComparison
     /// <summary>Changes nothing. For an abort, pass the record with <see cref="MoveRecord.Undo"/>.</summary>
     public static async Task<RecordVerdict> RunAsync(MoveContext context, MoveRecord move, CancellationToken stop)
     {
+        if (await FindRouteFaultAsync(context, move, stop) is { } ofRoute)
+        {
+            return new(Sentence(move, ofRoute), null);
+        }
+
         // The stores know nothing of these moves. A copy command has a check of its own.
         if (move.Via is not null || move.Server is not null)
         {
@@ -85,6 +93,27 @@ internal static class RecordComparison
 
     private static string? Sentence(MoveRecord move, string? fault) =>
         fault is null ? null : $"The move of {move.User} is recorded at step {MoveText.NameOf(move.Step)}, but {fault.TrimEnd('.')}.";
+
+    // Record and pin change in one transaction, and only an operator's token can write the pin.
+    private static async Task<string?> FindRouteFaultAsync(MoveContext context, MoveRecord move, CancellationToken stop)
+    {
+        var pin = await context.Moves.PinAsync(move.User, stop);
+        if (pin?.Move == move.Id)
+        {
+            var fits = move.Step != MoveStep.Finishing && pin.Store == move.From && pin.Moving == move.To;
+            return fits ? null : $"the user's pin has an unfinished move from {pin.Store} to {pin.Moving}";
+        }
+
+        // An earlier step stops at a changed pin, and undoing leaves it alone. The last steps overwrite it, so they need the stores' word.
+        var areStoresAsked = move is { Via: null, Server: null };
+        if (areStoresAsked || move.Undo || move.Step < MoveStep.Activating)
+        {
+            return null;
+        }
+
+        var store = (await FreshRoute.FindAsync(context, move.User, stop))?.Store;
+        return move.Step == MoveStep.Finishing && store == move.To ? null : $"the routes name {store ?? "no store"}, without this move";
+    }
 
     private static string? FenceFault(MoveRecord move, UserMoveState source)
     {

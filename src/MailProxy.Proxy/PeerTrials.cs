@@ -2,7 +2,7 @@ using MailProxy.Transport;
 
 namespace MailProxy.Proxy;
 
-/// <summary>Opens connections as sessions would, and ends them before a user or a message is named. For commands.</summary>
+/// <summary>Opens connections as sessions would, and ends them before a login or a message. For commands.</summary>
 public sealed class PeerTrials(ProxySettings settings, IMailTransport transport, TimeProvider time)
 {
     /// <summary>The relays of <c>Relay:Smarthost</c>; null if there is none.</summary>
@@ -15,7 +15,15 @@ public sealed class PeerTrials(ProxySettings settings, IMailTransport transport,
         StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken stop, Action<HiddenClients>? hidden = null) =>
         TryAsync(new(transport, settings.StoreTls, settings.HostName, settings.Stores) { ClientsAreHidden = hidden }, store, service, endpoint, stop);
 
-    /// <summary>The same for a relay, at which the proxy also logs in if it has an account.</summary>
+    /// <summary>Returns null if the store takes the user at RCPT.</summary>
+    /// <param name="service">LMTP or SMTP.</param>
+    public Task<ProbeProblem?> TryRecipientAsync(StoreNode store, StoreService service, EndpointHealth endpoint, DirectoryUser user, CancellationToken stop)
+    {
+        var probe = new StoreProbe(transport, settings.StoreTls, settings.HostName, settings.Stores) { Recipient = MailboxText.Of(user, user.Name, store) };
+        return TryAsync(probe, store, service, endpoint, stop);
+    }
+
+    /// <summary>Tries a relay as it tries a store's port, and logs in there if the proxy has an account.</summary>
     public Task<ProbeProblem?> TryRelayAsync(StoreNode relays, StoreService service, EndpointHealth endpoint, CancellationToken stop)
     {
         var probe = new StoreProbe(transport, settings.RelayAccess.Tls, settings.HostName) { Account = settings.RelayAccess.Account };

@@ -82,6 +82,9 @@ public sealed class RoutingService : IRoutingSource
         ? $"{names.Count} lock(s) or unlock(s), such as that of {first}, came by the admin API and not from Consul: see 'mailproxy locks'"
         : null;
 
+    /// <summary>Ignores the registrations that contradict these. Call this before the routes are read, and when the settings change.</summary>
+    public void Fix(IEnumerable<FixedStore> stores) => _feeds.OfType<CatalogFeed>().Single().Fix(stores);
+
     public IReadOnlyList<string> Problems => [.. CodedProblems.Select(problem => problem.Text)];
 
     public IReadOnlyList<RoutingProblem> CodedProblems

@@ -17,6 +17,8 @@ internal sealed class StoreLogins(
     /// <summary>Opens the connections. Null for TCP.</summary>
     public IMailTransport? Network { get; init; }
 
+    public string? CertificateNameOf(StoreNode store) => tls.Own.GetValueOrDefault(store.Id)?.Name;
+
     /// <summary>True if the proxies pass on the user's own password or token, so that no command can log in.</summary>
     public bool NeedsUsersSecret(StoreNode store) =>
         StoreLoginMethods.ForCommands(store, options) is StoreLoginMethod.Password or StoreLoginMethod.Bearer;

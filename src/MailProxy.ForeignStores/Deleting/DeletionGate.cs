@@ -88,19 +88,19 @@ internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideW
     }
 
     /// <summary>Lets a Dovecot log in at another store, to copy a folder whose name and GUID neither has.</summary>
-    public static Task<DoveadmAnswer> TryPathAsync(Account target, string destination, int stallSeconds, CancellationToken stop)
+    public static Task<DoveadmAnswer> TryPathAsync(Doveadm target, string user, string destination, int stallSeconds, CancellationToken stop)
     {
         var guid = $"{Guid.NewGuid():N}";
         JsonObject parameters = new()
         {
-            ["user"] = target.Name,
+            ["user"] = user,
             ["reverseSync"] = true,
             ["mailbox"] = $"{Probes.Name}-{guid}",
             ["mailboxGuid"] = guid,
             ["timeout"] = stallSeconds,
             ["destination"] = new JsonArray(destination),
         };
-        return Deletions.SyncAsync(target.Doveadm!, parameters, requireRight: null, stop);
+        return Deletions.SyncAsync(target, parameters, requireRight: null, stop);
     }
 
     /// <summary>Makes the copy forget which folders were deleted there.</summary>

@@ -66,34 +66,11 @@ internal sealed class DovecotFitness(Account source, Account target, Doveadm dov
     /// <exception cref="MoveException">The new Dovecot does not reach the user's mail at the old store.</exception>
     public async Task RequirePathAsync(TimeProvider time, CancellationToken stop)
     {
-        var since = time.GetUtcNow();
-        string why;
-        try
+        var from = await CopySource.FindAsync(source, doveadm, stop);
+        if (await CopyPath.FindProblemAsync(doveadm, target.Name, from, time, stop) is { } why)
         {
-            var destination = DovecotMirror.DestinationOf(source);
-            var answer = await DeletionGate.TryPathAsync(target, destination, DovecotMirror.FirstStallSeconds, stop);
-            if (answer.Exit is not (0 or DovecotMirror.RunAgain))
-            {
-                // It can stall like any pass.
-                answer = await DeletionGate.TryPathAsync(target, destination, DovecotMirror.FirstStallSeconds, stop);
-            }
-
-            if (answer.Exit is 0 or DovecotMirror.RunAgain)
-            {
-                return;
-            }
-
-            why = $"doveadm ended with {answer.Exit}{(await doveadm.ErrorAsync(target.Name, stop, since)).Text}";
+            throw new MoveException($"{target.Node.Id} does not reach {source.Node.Id} ({why}) by {from.Advice}") { Cause = MoveCauses.Path };
         }
-        catch (MoveException exception)
-        {
-            why = exception.Message;
-        }
-
-        var remedy = way == CopyWay.Dsync
-            ? "dsync. Check that port, doveadm_password and ssl_client_ca_file (docs/dovecot.md)"
-            : "imapc. Check imapc_host and the other lines of docs/moving-in.md";
-        throw new MoveException($"{target.Node.Id} does not reach {source.Node.Id} ({why}) by {remedy}") { Cause = MoveCauses.Path };
     }
 
     /// <exception cref="MoveException">The store cannot take the INBOX, or refuses a message of this size.</exception>

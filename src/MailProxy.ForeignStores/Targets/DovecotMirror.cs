@@ -27,12 +27,6 @@ internal sealed class DovecotMirror(
     private bool _hasToldOfLock;
     private bool _hasMirrored;
 
-    public static string DestinationOf(Account source)
-    {
-        var host = source.Node.Address.Contains(':', StringComparison.Ordinal) ? $"[{source.Node.Address}]" : source.Node.Address;
-        return source.Node.Candidates[0].Upkeep.Dsync is { } port ? $"tcps:{host}:{port}" : "imapc:";
-    }
-
     /// <summary>Returns the review that allowed the last attempt.</summary>
     public async Task<Review> RunAsync(bool isLast, Action<CopyProgress> progress, CancellationToken stop)
     {
@@ -166,7 +160,7 @@ internal sealed class DovecotMirror(
             ["user"] = target.Name,
             ["reverseSync"] = true,
             ["lockTimeout"] = LockSeconds,
-            ["destination"] = new JsonArray(DestinationOf(source)),
+            ["destination"] = new JsonArray((await CopySource.FindAsync(source, doveadm, stop)).Destination),
             ["excludeMailbox"] = new JsonArray([.. excluded.Distinct().Select(name => (JsonNode)name)]),
 
             // Without this, doveadm skips a folder whose counters are the same at both stores, even if its messages are not.

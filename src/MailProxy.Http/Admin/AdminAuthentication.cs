@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -12,6 +13,8 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
     // The scheme of the Authorization header (RFC 6750 2.1).
     private const string Scheme = "Bearer ";
 
+    public Func<X509Certificate2, AdminRole?>? RoleOfNode { get; init; }
+
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         if (console is not null && ConsoleSignIn.IsConsole(context))
@@ -21,7 +24,8 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
         }
 
         var named = NamedTokenOf(context);
-        if ((named?.Role ?? RoleOf(context)) is not { } role)
+        var byToken = named?.Role ?? RoleOf(context);
+        if ((byToken ?? NodeRoleOf(context)) is not { } role)
         {
             logger.LogWarning(
                 "Admin request {Method} {Path} from {Client} refused: no token, or a wrong one", context.Request.Method, context.Request.Path.Value,
@@ -31,11 +35,12 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
             return;
         }
 
-        // The read-only role may use any method under /api, because read-only commands are also sent by POST. The API checks the role for each command.
-        if (role == AdminRole.Reader && !HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method)
-            && !context.Request.Path.StartsWithSegments("/api", StringComparison.Ordinal))
+        if (role == AdminRole.Reader && !IsOpenToReaders(context))
         {
-            await RefuseAsync(context, StatusCodes.Status403Forbidden, "Forbidden", "this token may only look: use the one in Admin:TokenFile");
+            var why = byToken is null
+                ? "a proxy may only look at other nodes: run this command at an operations node"
+                : "this token may only look: use the one in Admin:TokenFile";
+            await RefuseAsync(context, StatusCodes.Status403Forbidden, "Forbidden", why);
             return;
         }
 
@@ -66,6 +71,12 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
             ? AnswerAsync(context, status, new AdminProblem(status, title, why), AdminJson.Default.AdminProblem, AdminProblem.ContentType)
             : AnswerAsync(context, status, new AdminError(why), AdminJson.Default.AdminError);
 
+    // Read-only commands are also sent to /api by POST. The API checks the role for each command.
+    private static bool IsOpenToReaders(HttpContext context) =>
+        HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method)
+        || context.Request.Path.StartsWithSegments("/api", StringComparison.Ordinal)
+        || context.GetEndpoint()?.Metadata.GetMetadata<OnlyLooks>() is not null;
+
     private static bool IsRight(AdminToken? expected, string header) =>
         expected is not null && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) && expected.Is(header[Scheme.Length..].Trim());
 
@@ -80,6 +91,13 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
     private static bool IsFromThisMachine(HttpContext context) =>
         context.Connection.RemoteIpAddress is { } client && IPAddress.IsLoopback(client) && context.Request.SentHost().Host is var host
         && (host == "localhost" || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address)));
+
+    // Commands below /api run with this node's own rights, so no other node may start them.
+    private AdminRole? NodeRoleOf(HttpContext context)
+    {
+        var isOfNode = context.Request.Path.StartsWithSegments("/v1", StringComparison.Ordinal) && !IsFromForeignPage(context);
+        return isOfNode && context.Connection.ClientCertificate is { } verified ? RoleOfNode?.Invoke(verified) : null;
+    }
 
     private NamedToken? NamedTokenOf(HttpContext context)
     {

@@ -50,7 +50,7 @@ public sealed class AdminClient : IDisposable
         try
         {
             using var request = new HttpRequestMessage(method, new Uri(node, path));
-            request.Headers.Authorization = _settings.Token is null ? null : new AuthenticationHeaderValue("Bearer", _settings.Token.Reveal());
+            request.Headers.Authorization = AuthorizationFor(node);
             using var response = await SendWithinAsync(_settings.Patience, request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             if (!response.IsSuccessStatusCode)
             {
@@ -95,7 +95,7 @@ public sealed class AdminClient : IDisposable
                     Headers = { ContentType = new MediaTypeHeaderValue("application/json") },
                 },
             };
-            request.Headers.Authorization = _settings.Token is null ? null : new AuthenticationHeaderValue("Bearer", _settings.Token.Reveal());
+            request.Headers.Authorization = AuthorizationFor(node);
             using var response = await SendWithinAsync(_settings.Patience, request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
             if (response.IsSuccessStatusCode)
@@ -154,7 +154,7 @@ public sealed class AdminClient : IDisposable
             using var request = new HttpRequestMessage(method, new Uri(node, path));
             request.Headers.Add(AuditedHeader, "1");
             request.Content = json is null ? null : new ByteArrayContent(json) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
-            request.Headers.Authorization = _settings.Token is null ? null : new AuthenticationHeaderValue("Bearer", _settings.Token.Reveal());
+            request.Headers.Authorization = AuthorizationFor(node);
             using var response = await SendWithinAsync(timeout, request, HttpCompletionOption.ResponseContentRead, cancellationToken);
             var octets = await response.Content.ReadAsByteArrayAsync(cancellationToken);
             return response.IsSuccessStatusCode
@@ -183,6 +183,9 @@ public sealed class AdminClient : IDisposable
         limit.CancelAfter(timeout);
         return await _http.SendAsync(request, until, limit.Token);
     }
+
+    private AuthenticationHeaderValue? AuthorizationFor(Uri node) =>
+        _settings.Token is { } token && _settings.GetsToken(node) ? new("Bearer", token.Reveal()) : null;
 
     private string? Refusal(Uri node) => node.Scheme switch
     {
@@ -241,6 +244,9 @@ public sealed record AdminAnswer<T>(T? Value, string? Problem)
 /// <param name="Patience">The longest time to wait for an answer.</param>
 public sealed record AdminClientSettings(AdminToken? Token, X509Certificate2Collection? Authorities, X509Certificate2? Certificate, TimeSpan Patience)
 {
+    /// <summary>Returns false for a node that must not learn the token.</summary>
+    public Func<Uri, bool> GetsToken { get; init; } = _ => true;
+
     /// <summary>Carries the requests. Null for TCP.</summary>
     public HttpMessageHandler? Network { get; init; }
 }

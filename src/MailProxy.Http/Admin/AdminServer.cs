@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using MailProxy.Http.Hosting;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -26,12 +27,16 @@ public sealed class AdminServer : IAsyncDisposable
     /// <param name="tls">Returns the TLS options for each handshake; null to listen without TLS.</param>
     /// <param name="extension">Runs operators' commands below <c>/api/v1</c>; null if this node runs no commands.</param>
     /// <param name="mapRequests">Adds the requests below <c>/v1</c>.</param>
+    /// <param name="roleOfNode">Returns the rights that a verified client certificate gives below <c>/v1</c> without a token, or null.</param>
     public AdminServer(
         IPEndPoint endPoint, Func<AdminToken?> token, Func<SslServerAuthenticationOptions>? tls, Action<WebApplication> mapRequests,
-        ILoggerFactory loggers, AdminExtension? extension = null)
+        ILoggerFactory loggers, AdminExtension? extension = null, Func<X509Certificate2, AdminRole?>? roleOfNode = null)
     {
         var logger = loggers.CreateLogger(LogCategory);
-        var authentication = new AdminAuthentication(token, extension?.ReadToken ?? (static () => null), extension?.IsOpen == true, extension?.SignIn, logger);
+        var authentication = new AdminAuthentication(token, extension?.ReadToken ?? (static () => null), extension?.IsOpen == true, extension?.SignIn, logger)
+        {
+            RoleOfNode = roleOfNode,
+        };
         _host = new KestrelHost(
             "admin API",
             endPoint,

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using System.Runtime.InteropServices;
 
 namespace MailProxy.Http.Metrics;
 
@@ -86,7 +87,7 @@ internal sealed class CollectedInstrument
         (Find(hash, tags) ?? Add(hash, tags))?.Record(value, _isTotal);
     }
 
-    // This hash must be cheap, because each login looks up a dozen series. It uses only the length, the first letter and the last three letters of a string.
+    // This hash must be cheap, because each login looks up a dozen series. It uses only the length, the first letter and the last four letters of a string.
     // That is enough to tell the names of listeners, login phases and stores apart.
     private static int HashOf(ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
@@ -99,9 +100,17 @@ internal sealed class CollectedInstrument
         return hash;
     }
 
-    private static int HashOf(string text) =>
-        text.Length < 4 ? text.GetHashCode(StringComparison.Ordinal)
-            : (((((((text.Length * 31) + text[0]) * 31) + text[^1]) * 31) + text[^2]) * 31) + text[^3];
+    private static int HashOf(string text)
+    {
+        var octets = MemoryMarshal.AsBytes(text.AsSpan());
+        if (octets.Length < sizeof(long))
+        {
+            return text.Length == 0 ? 0 : (text[0] << 16) + (text[text.Length / 2] << 8) + text[^1];
+        }
+
+        var end = MemoryMarshal.Read<ulong>(octets[^sizeof(long)..]);
+        return (int)((end * 0x9E37_79B9_7F4A_7C15) >> 32) + (text.Length * 31) + text[0];
+    }
 
     private CollectedSeries? Find(int hash, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {

@@ -86,6 +86,7 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
     {
         IRoutingSource routing = Settings.Routing.Mode == RoutingMode.Static
             ? new StaticRouting(Settings.Routing) : new RoutingService(Settings.Consul, NullLoggerFactory.Instance, Time);
+        (routing as RoutingService)?.Fix(Settings.Stores.FixedStores());
         routing.Start();
         return routing;
     }

@@ -15,9 +15,8 @@ internal sealed class AuditEndpoints(AuditTrail audit, ILogger logger)
     // Commands up to commit e2ebe377 send no limit.
     private const string UsualLimit = "500";
 
-    // These change nothing, or write their own line.
-    private static readonly string[] Unaudited =
-        [ProxyRequests.Mail.Path, ProxyRequests.AddAudit.Path, ProxyRequests.Directory.Path, ProxyRequests.UserStates.Path];
+    // These write their own line.
+    private static readonly string[] Unaudited = [ProxyRequests.Mail.Path, ProxyRequests.AddAudit.Path];
 
     public void Map(WebApplication routes)
     {
@@ -49,8 +48,8 @@ internal sealed class AuditEndpoints(AuditTrail audit, ILogger logger)
     private async Task AuditAsync(HttpContext context, RequestDelegate next)
     {
         var request = context.Request;
-        var isChange = HttpMethods.IsPost(request.Method) && request.Path.StartsWithSegments("/v1") && context.GetEndpoint() is not null
-            && !Unaudited.Contains(request.Path.Value, StringComparer.OrdinalIgnoreCase);
+        var isChange = HttpMethods.IsPost(request.Method) && request.Path.StartsWithSegments("/v1") && context.GetEndpoint() is { } endpoint
+            && endpoint.Metadata.GetMetadata<OnlyLooks>() is null && !Unaudited.Contains(request.Path.Value, StringComparer.OrdinalIgnoreCase);
 
         // Commands send the shared token. So no operator with a token of their own can hide behind the header.
         var isPartOfCommand = request.Headers.ContainsKey(AdminClient.AuditedHeader) && context.TokenName() is null;

@@ -17,6 +17,9 @@ internal class ProxyRequest<TQuery, TAnswer>(HttpMethod method, string path, Jso
     /// <summary>If set, the parameters are sent as a body of JSON. A client that sends a wrong body is shown this form.</summary>
     public string? BodyForm { get; init; }
 
+    /// <summary>True for a POST that changes nothing.</summary>
+    public bool OnlyLooks { get; init; }
+
     /// <summary>How long a healthy proxy may wait for something else before it answers.</summary>
     public TimeSpan NodeWait { get; init; }
 

@@ -11,7 +11,7 @@ namespace MailProxy.Operations.SingleProxy;
 /// <summary>
 /// All requests to a single proxy. Operations send them by these rows, and <see cref="AdminEndpoints"/> and
 /// <see cref="WatchEndpoints"/> answer by the same rows. Proxies of different versions ask each other, so paths and the
-/// names of parameters and fields must stay. The read-only token may not send a POST.
+/// names of parameters and fields must stay. A client that may only look sends no POST, except those with OnlyLooks.
 /// </summary>
 internal static class ProxyRequests
 {
@@ -37,7 +37,12 @@ internal static class ProxyRequests
 
     public static readonly ProxyRequest<WhyQuery, AdminUser> User = new(Get, "/v1/user", Sparse);
     public static readonly ProxyRequest<FindQuery, List<string>> Users = new(Get, "/v1/users");
-    public static readonly ProxyRequest<NamesQuery, List<UserLine>> UserStates = new(Post, "/v1/users/states") { BodyForm = NamesQuery.Form };
+    public static readonly ProxyRequest<NamesQuery, List<UserLine>> UserStates = new(Post, "/v1/users/states")
+    {
+        BodyForm = NamesQuery.Form,
+        OnlyLooks = true,
+    };
+
     public static readonly ProxyRequest<UnblockQuery, AdminUnblocked> Unblock = new(Post, "/v1/unblock", Sparse);
     public static readonly ProxyRequest<UserQuery, AdminFlushed> Flush = new(Post, "/v1/flush", Sparse);
     public static readonly ProxyRequest<LockQuery, NodeLock> Lock = new(Post, "/v1/lock")
@@ -68,6 +73,7 @@ internal static class ProxyRequests
     public static readonly ProxyRequest<NamesQuery, NodeDirectory> Directory = new(Post, "/v1/directory")
     {
         BodyForm = NamesQuery.Form,
+        OnlyLooks = true,
 
         // The command status sends up to three of these requests, one after the other.
         NodeWait = TimeSpan.FromSeconds(1),

@@ -14,6 +14,13 @@ public sealed class AccessOptions
     /// </summary>
     public List<string> TrustedStores { get; } = [];
 
+    /// <summary>
+    /// Names of the operations nodes' client certificates. If there are any, only these may move, erase and export users, and TrustedClients may
+    /// ask the move API only for the free space and the names of set-aside files. Empty: TrustedClients may do all that.
+    /// </summary>
+    [AppliedAtReload]
+    public List<string> TrustedOperators { get; set; } = [];
+
     /// <summary>Account that may log in as any user, by SASL PLAIN with an authorization identity. If empty, there is no such account.</summary>
     public string MasterUser { get; set; } = "";
 
@@ -43,7 +50,12 @@ public sealed class AccessOptions
             yield return $"{path}:TrustedClients: nobody could log in; name the proxies' certificates here, or a TokenKeysFile, or a MasterUser.";
         }
 
-        foreach (var (setting, names, owner) in new[] { ("TrustedClients", TrustedClients, "proxy"), ("TrustedStores", TrustedStores, "store") })
+        (string, List<string>, string)[] lists =
+        [
+            (nameof(TrustedClients), TrustedClients, "proxy"), (nameof(TrustedStores), TrustedStores, "store"),
+            (nameof(TrustedOperators), TrustedOperators, "node"),
+        ];
+        foreach (var (setting, names, owner) in lists)
         {
             foreach (var (index, _) in names.Index().Where(entry => string.IsNullOrWhiteSpace(entry.Item)))
             {

@@ -20,6 +20,7 @@ public sealed class StoreAccess
     private readonly bool _allowsClearText;
     private readonly MasterAccount? _master;
     private readonly StoreTokenVerifier? _tokens;
+    private volatile HashSet<string> _operators = [];
 
     /// <summary>Throws if the master account's password file cannot be used.</summary>
     /// <param name="tokens">The verifier for the proxies' tokens, or null if the store accepts no tokens. The caller must dispose the verifier.</param>
@@ -28,6 +29,7 @@ public sealed class StoreAccess
         _tokens = tokens;
         _trusted = new(options.TrustedClients, StringComparer.OrdinalIgnoreCase);
         _stores = new(options.TrustedStores, StringComparer.OrdinalIgnoreCase);
+        UseOperators(options.TrustedOperators);
         _allowsClearText = options.AllowClearText;
         _master = options.MasterUser.Length == 0 ? null : MasterAccount.Load(options.MasterUser, options.MasterPasswordFile);
     }
@@ -47,6 +49,16 @@ public sealed class StoreAccess
 
     /// <summary>True if <see cref="AccessOptions.TrustedStores"/> names this certificate. The caller must have verified the certificate.</summary>
     public bool IsTrustedStore(X509Certificate2? verified) => verified is not null && NamesOf(verified).Any(_stores.Contains);
+
+    /// <summary>True if this certificate may use all of the move API. The caller must have verified the certificate.</summary>
+    public bool IsOperator(X509Certificate2? verified)
+    {
+        var operators = _operators;
+        return operators.Count == 0 ? IsTrusted(verified) : verified is not null && NamesOf(verified).Any(operators.Contains);
+    }
+
+    /// <summary>Replaces <see cref="AccessOptions.TrustedOperators"/>.</summary>
+    public void UseOperators(IEnumerable<string> names) => _operators = new(names, StringComparer.OrdinalIgnoreCase);
 
     public bool AllowsClear(IPAddress? peer) => _allowsClearText && peer is not null && IPAddress.IsLoopback(peer);
 

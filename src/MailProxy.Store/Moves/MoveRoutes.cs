@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Routing;
 namespace MailProxy.Store.Moves;
 
 /// <summary>
-/// Answers requests below <c>/moves/</c>. Only trusted clients, such as the operator's command, may run the steps of a move. Trusted stores may send only the
-/// requests that copy a user's mail. Every refusal is <c>application/problem+json</c> with a code, and a sentence that says what to do.
+/// Answers requests below <c>/moves/</c>. Only operators may run the steps of a move. Trusted stores may also send the requests that
+/// copy a user's mail, and proxies those of <c>status</c>. Every refusal is <c>application/problem+json</c> with a code, and a sentence that says what to do.
 /// </summary>
 internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger logger)
 {
@@ -26,6 +26,14 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
     private const int UserSegment = 3;
 
     private delegate Task<IResult> Step(HttpContext context, string user, CancellationToken cancellationToken);
+
+    // Who may send a request. An operator may send each.
+    private enum Caller
+    {
+        Operator,
+        Store,
+        Proxy,
+    }
 
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -52,21 +60,22 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         routes.MapPost(User + "/push/{mailbox}", Guard(PushAsync));
         routes.MapPost(User + "/push", Guard(EndPushAsync));
         routes.MapGet(
-            "/moves/room", Guard(async (_, _, stop) => Results.Json(await moves.Census.ReadAsync(stop), MoveJson.Default.StoreTotals), isOfUser: false));
+            "/moves/room",
+            Guard(async (_, _, stop) => Results.Json(await moves.Census.ReadAsync(stop), MoveJson.Default.StoreTotals), Caller.Proxy, isOfUser: false));
         var exports = new ExportRoutes(moves);
-        routes.MapGet(User + "/export", Guard((context, user, _) => exports.Head(context, user, MoveOf(context)), isExport: true));
-        routes.MapGet(User + "/export/taken", Guard((context, user, _) => exports.Deliveries(context, user), isExport: true));
-        routes.MapGet(User + "/export/{mailbox}", Guard(exports.Changes, isExport: true));
-        routes.MapGet(User + "/export/{mailbox}/uids", Guard(exports.Uids, isExport: true));
-        routes.MapGet(User + "/export/{mailbox}/{uid}", Guard(exports.Content, isExport: true));
-        routes.MapGet(User + "/export/{mailbox}/digests", Guard(OnDisk(exports.Digests), isExport: true));
+        routes.MapGet(User + "/export", Guard((context, user, _) => exports.Head(context, user, MoveOf(context)), Caller.Store));
+        routes.MapGet(User + "/export/taken", Guard((context, user, _) => exports.Deliveries(context, user), Caller.Store));
+        routes.MapGet(User + "/export/{mailbox}", Guard(exports.Changes, Caller.Store));
+        routes.MapGet(User + "/export/{mailbox}/uids", Guard(exports.Uids, Caller.Store));
+        routes.MapGet(User + "/export/{mailbox}/{uid}", Guard(exports.Content, Caller.Store));
+        routes.MapGet(User + "/export/{mailbox}/digests", Guard(OnDisk(exports.Digests), Caller.Store));
         var copies = new CopyRoutes(moves);
         routes.MapGet(User + "/copies", Guard(OnDisk((_, user) => copies.Describe(user))));
         routes.MapGet(User + "/holding", Guard(OnDisk((_, user) => copies.DescribeAll(user))));
         routes.MapGet("/moves/holdings", Guard(OnDisk((context, _) => copies.ListHoldings(context)), isOfUser: false));
         routes.MapGet(User + "/mail", Guard(OnDisk(copies.ReadMail)));
         routes.MapGet("/moves/left-behind", Guard(OnDisk((context, _) => copies.ListLeftBehind(context)), isOfUser: false));
-        routes.MapGet("/moves/set-aside", Guard(OnDisk((_, _) => copies.ListSetAside()), isOfUser: false));
+        routes.MapGet("/moves/set-aside", Guard(OnDisk((_, _) => copies.ListSetAside()), Caller.Proxy, isOfUser: false));
         routes.MapGet("/moves/set-aside/{name}", Guard(OnDisk((context, _) => copies.ReadSetAside(context)), isOfUser: false));
         routes.MapDelete("/moves/set-aside/{name}", Guard(OnDisk((context, _) => copies.DeleteSetAside(context)), isOfUser: false));
         routes.MapPut("/moves/set-aside/{name}/restored", Guard(OnDisk((context, _) => copies.NoteRestored(context)), isOfUser: false));
@@ -141,21 +150,41 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         return target.Length > UserSegment && CanonicalUser.TryParse(Uri.UnescapeDataString(target[UserSegment]), out var user) ? user : null;
     }
 
-    private RequestDelegate Guard(Step step, bool isExport = false, bool isOfUser = true) => async context =>
+    private RequestDelegate Guard(Step step, Caller caller = Caller.Operator, bool isOfUser = true) => async context =>
     {
-        var result = await AnswerAsync(context, step, isExport, isOfUser);
+        var result = await AnswerAsync(context, step, caller, isOfUser);
         await result.ExecuteAsync(context);
     };
 
-    private async Task<IResult> AnswerAsync(HttpContext context, Step step, bool isExport, bool isOfUser)
+    // Returns what the client lacks, or null.
+    private string? RefusalOf(ConnectionInfo client, Caller caller)
     {
-        var certificate = context.Connection.ClientCertificate;
-        if (!access.IsTrusted(certificate) && !(isExport && access.IsTrustedStore(certificate)) && !access.AllowsClear(context.Connection.RemoteIpAddress))
+        var certificate = client.ClientCertificate;
+        if (access.IsOperator(certificate) || access.AllowsClear(client.RemoteIpAddress))
+        {
+            return null;
+        }
+
+        var isProxy = access.IsTrusted(certificate);
+        if ((caller == Caller.Proxy && isProxy) || (caller == Caller.Store && access.IsTrustedStore(certificate)))
+        {
+            return null;
+        }
+
+        if (isProxy)
+        {
+            return "Only the nodes in this store's Access:TrustedOperators may do this. Run the command at an operations node.";
+        }
+
+        return $"Show a certificate that is named in this store's Access:{(caller == Caller.Store ? "TrustedStores" : "TrustedClients")}.";
+    }
+
+    private async Task<IResult> AnswerAsync(HttpContext context, Step step, Caller caller, bool isOfUser)
+    {
+        if (RefusalOf(context.Connection, caller) is { } refusal)
         {
             MoveLog.NotTrusted(logger, context.Request.Path);
-            return Problem(403, "Not trusted", isExport
-                ? "Show a certificate that is named in this store's Access:TrustedStores."
-                : "Show a certificate that is named in this store's Access:TrustedClients.");
+            return Problem(403, "Not trusted", refusal);
         }
 
         // A proxy passes users' requests on with its own certificate.

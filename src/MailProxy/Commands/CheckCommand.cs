@@ -57,6 +57,7 @@ internal static class CheckCommand
         }
         else
         {
+            Tell("Note", RightsReview.FindNotes((StoreConfig)config));
             StoreHost.Try((StoreConfig)config);
         }
 
@@ -94,8 +95,7 @@ internal static class CheckCommand
             return user is null || user == Environment.UserName ? null : await CommandOutput.RefuseAsync("--user works only for root, on Linux.");
         }
 
-        var service = ServiceAccount.Of(file, isStore);
-        if ((user is null || user == service?.User ? service : new ServiceAccount(user, null)) is not { } account)
+        if ((user is null ? ServiceAccount.Of(file, isStore) : ServiceAccount.Named(user, isStore)) is not { } account)
         {
             return null;
         }

@@ -15,13 +15,17 @@ internal static class InitClusterCommands
             HelpName = "NAME",
         };
         var drop = new Option<bool>("--drop-users") { Description = "Take a users' file that lacks earlier addresses. Their mail will bounce." };
+        var separate = new Option<bool>("--separate-rights")
+        {
+            Description = "For a cluster that version 1.1.0 has made: take an operator's rights from the proxies. Upgrade all nodes first.",
+        };
         var command = new Command("cluster", "Write a folder for each machine of a cluster. Run it again after a change, and once a year.")
         {
-            file, renew, secrets, drop,
+            file, renew, secrets, drop, separate,
         };
         command.SetAction((parsed, _) => StartFailure.GuardAsync(() =>
         {
-            var renewal = new Renewal(DateTimeOffset.UtcNow, parsed.GetValue(renew), parsed.GetValue(secrets) ?? []);
+            var renewal = new Renewal(DateTimeOffset.UtcNow, parsed.GetValue(renew), parsed.GetValue(secrets) ?? [], parsed.GetValue(separate));
             ClusterSetup.Run(ClusterFile.Read(parsed.GetRequiredValue(file).FullName), renewal, parsed.GetValue(drop), Console.Out);
             return Task.FromResult(0);
         }));
@@ -38,7 +42,7 @@ internal static class InitClusterCommands
         };
         var wait = new Option<ushort>("--wait")
         {
-            Description = "How long to wait for Consul, and then for the nodes.",
+            Description = "How long to wait for Consul, and then for the nodes. With 0, a missing node is no failure.",
             HelpName = "SECONDS",
             DefaultValueFactory = _ => 120,
         };
@@ -47,8 +51,7 @@ internal static class InitClusterCommands
         {
             var cluster = ClusterFile.Read(parsed.GetRequiredValue(file).FullName);
             var setup = new ConsulSetup(cluster, TimeSpan.FromSeconds(parsed.GetValue(wait)), Console.Out, TimeProvider.System);
-            await setup.RunAsync(parsed.GetValue(revoke) ?? [], stop);
-            return 0;
+            return await setup.RunAsync(parsed.GetValue(revoke) ?? [], stop) ? 0 : 1;
         }));
         return command;
     }

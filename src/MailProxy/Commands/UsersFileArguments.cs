@@ -31,7 +31,13 @@ internal sealed class UsersFileArguments
     public Task<int> ChangeAsync(ParseResult parsed, string? command, Func<UsersFile, ProxyConfig?, Task<int>> change) => RunAsync(async () =>
     {
         var config = Configuration(parsed);
-        var exit = await change(File(parsed, config), config);
+        var file = File(parsed, config);
+        if (command is not null)
+        {
+            Setup.Cluster.InstalledCopy.RequireOriginal(file.Path);
+        }
+
+        var exit = await change(file, config);
         if (exit == 0 && command is not null)
         {
             await TerminalAudit.NoteAsync(config, _config.File(parsed), command);

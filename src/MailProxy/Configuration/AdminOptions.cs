@@ -92,6 +92,13 @@ public sealed class AdminOptions
     /// <summary>PEM file with the CAs that sign the nodes' certificates. Operators' commands need it for https.</summary>
     public string Authorities { get; set; } = "";
 
+    /// <summary>
+    /// DNS names in the Certificate of the operations nodes. If there are any, nodes call each other with their Certificate, and send the token
+    /// only to themselves. These names may change things here, and other certificates from Authorities may only look. Empty: all nodes share the token.
+    /// </summary>
+    [AppliedAtReload]
+    public List<string> TrustedOperators { get; set; } = [];
+
     /// <summary>PEM file with the certificate that operators' commands show to the nodes. Empty: none.</summary>
     public string OperatorCertificate { get; set; } = "";
 
@@ -158,6 +165,17 @@ public sealed class AdminOptions
         if (DoveadmPasswordFile.Length > 0 && PasswordFile.FindProblem(DoveadmPasswordFile) is { } unusable)
         {
             errors.Add($"{path}:{nameof(DoveadmPasswordFile)}: {unusable}.");
+        }
+
+        if (TrustedOperators.Count > 0)
+        {
+            Check(!TrustedOperators.Exists(string.IsNullOrWhiteSpace), $"{path}:TrustedOperators: give a DNS name in each entry.");
+            Check(
+                !IsOn || (Certificate is not null && TokenFile.Length > 0),
+                $"{path}:TrustedOperators: give this node a Certificate for servers and clients, and a TokenFile of its own.");
+            Check(
+                Authorities.Length > 0 && PemFiles.FindProblem(Authorities) is null,
+                $"{path}:Authorities: with TrustedOperators, name a PEM file with the CAs that sign the nodes' certificates.");
         }
 
         errors.AddRange(ToTls()?.Validate(path) ?? []);

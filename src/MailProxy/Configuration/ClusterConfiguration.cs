@@ -39,7 +39,7 @@ internal static class ClusterConfiguration
             Watch = config.Watch,
             Own = new ProxyListing(config.Node.Name, null, null, 0, url),
             HttpAdmin = config.Http.Admin,
-            LoadAdminAccess = patience => LoadAdminAccess(admin, patience),
+            LoadAdminAccess = patience => LoadAdminAccess(admin, url, patience),
             HasSetAsideFolder = () => System.IO.Directory.Exists(SetAsideFolderOf(config, file)),
             LoadProxySettings = () => new(
                 config.Node.HostName, null, config.Authentication.ClearText, config.Limits, config.Stores, CredentialFiles.Load(config.Stores), null, new()),
@@ -47,11 +47,20 @@ internal static class ClusterConfiguration
         };
     }
 
-    public static AdminClientSettings LoadAdminAccess(AdminOptions admin, TimeSpan patience) => new(
-        admin.TokenFile.Length == 0 ? null : AdminTokenFile.Load(admin.TokenFile),
-        admin.Authorities.Length == 0 ? null : PemFiles.LoadCertificates(admin.Authorities),
-        admin.OperatorCertificate.Length == 0 ? null : PemFiles.LoadWithKey(admin.OperatorCertificate, admin.OperatorKey),
-        patience);
+    /// <param name="own">The admin API of the configuration's node. Null if it is not called.</param>
+    public static AdminClientSettings LoadAdminAccess(AdminOptions admin, Uri? own, TimeSpan patience)
+    {
+        var token = admin.TokenFile.Length == 0 ? null : AdminTokenFile.Load(admin.TokenFile);
+        var authorities = admin.Authorities.Length == 0 ? null : PemFiles.LoadCertificates(admin.Authorities);
+        var certificate = admin.OperatorCertificate.Length == 0 ? null : PemFiles.LoadWithKey(admin.OperatorCertificate, admin.OperatorKey);
+        if (admin.TrustedOperators.Count == 0)
+        {
+            return new(token, authorities, certificate, patience);
+        }
+
+        certificate ??= admin.Certificate is { } ofNode ? PemFiles.LoadWithKey(ofNode, admin.Key ?? ofNode) : null;
+        return new(token, authorities, certificate, patience) { GetsToken = node => node == own };
+    }
 
     public static string SetAsideFolderOf(ProxyConfig config, string file) =>
         config.Admin.SetAsideFolder.Length > 0 ? config.Admin.SetAsideFolder : Path.Join(StateFolderOf(config, file), "set-aside");
@@ -86,6 +95,7 @@ internal static class ClusterConfiguration
         return new StoreReach(tls.ClientCertificate, tls.Authorities, copying, foreign)
         {
             OwnTrust = tls.Own,
+            FixedStores = [.. config.Stores.FixedStores()],
             Deleting = new(SetAsideFolderOf(config, file), config.Admin.NfsCacheTime),
         };
 

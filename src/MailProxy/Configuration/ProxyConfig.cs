@@ -124,7 +124,7 @@ public sealed class ProxyConfig : INodeConfig
         ? [$"{nameof(Admin)}:{nameof(Admin.DoveadmPasswordFile)}: this password is root over all mail, and this node serves users. Give it only to commands, and to a node for operations."]
         : []).Concat(Homes.IsOn && Homes.ConnectionString.Length + Homes.PasswordFile.Length > 0 && Listeners.Count > 0
         ? [$"{nameof(Homes)}: this account can send every user to another store, and this node serves users. Give it only to commands, and to a node for operations."]
-        : []).Concat(Stores.FindNotes(nameof(Stores))).Concat(HomeReview.FindNotes(this));
+        : []).Concat(Stores.FindNotes(nameof(Stores))).Concat(HomeReview.FindNotes(this)).Concat(RightsReview.FindNotes(this));
 
     public IEnumerable<string> Validate()
     {

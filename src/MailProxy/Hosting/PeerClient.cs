@@ -13,7 +13,7 @@ internal static class PeerClient
         string? problem;
         try
         {
-            using var client = new AdminClient(ClusterConfiguration.LoadAdminAccess(config.Admin, Timeout));
+            using var client = new AdminClient(ClusterConfiguration.LoadAdminAccess(config.Admin, own: null, Timeout));
             var answer = await ProxyRequests.Places.AskAsync(client, peer, stop);
             if (answer.Value is { } tables)
             {

@@ -151,7 +151,7 @@ internal sealed class ProxyHost : INode
         var logger = _core.Loggers.CreateLogger(AdminServer.LogCategory);
         var node = new ProxyAdmin(_core, _state, _http, PlanFor, watch.Node.Traffic.LastLogins!);
         var endPoint = new IPEndPoint(IPAddress.Parse(_config.Admin.Address), _config.Admin.Port);
-        return new AdminServer(endPoint, () => access.Token, access.Tls, Map, _core.Loggers, _commands);
+        return new AdminServer(endPoint, () => access.Token, access.Tls, Map, _core.Loggers, _commands, access.RoleOfNode);
 
         void Map(WebApplication routes)
         {
@@ -205,6 +205,7 @@ internal sealed class ProxyHost : INode
     {
         if (_core.Routing is RoutingService consul)
         {
+            consul.Fix(_config.Stores.FixedStores());
             var url = _admin is null ? null : ProxyAddresses.AdminUrl(_config.Admin, _admin.EndPoint, _config.Node);
             var participation = new MoveParticipation(_config.Node.Name, ProgramVersion.Text, url)
             {

@@ -161,7 +161,7 @@ internal sealed class StoreHost : INode
         _moves.Start();
         _tls = _parts.Add(_config.UsesTls ? new ServerTlsFiles(_config.Tls, _logger, _time) : null);
         _certificates = _parts.Add(new CertificateWatch(UsedCertificates.Of(_tls, _config), _logger, _time));
-        _reload = new StoreReload(_config, _source, _tls, _tokens, _loggers, _time, _logger);
+        _reload = new StoreReload(_config, _source, _tls, _tokens, access, _loggers, _time, _logger);
         foreach (var listener in _config.Listeners)
         {
             if (listener.Protocol == StoreProtocol.Http)

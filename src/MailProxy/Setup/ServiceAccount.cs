@@ -18,9 +18,16 @@ internal sealed class ServiceAccount(string user, ServiceUnit? unit)
     /// <summary>Returns the account of the service that uses a configuration. Returns null if no service uses it, or if the service runs as root.</summary>
     public static ServiceAccount? Of(string file, bool isStore)
     {
-        var unit = new ServiceUnit($"mailproxy-{(isStore ? "store" : "proxy")}.service", ServiceUnit.Folders);
+        var unit = UnitOf(isStore);
         var isForService = Path.GetDirectoryName(file) == Path.GetDirectoryName(DefaultFile.OfSystem) || unit.StartsWith(file);
         return isForService && (unit.IsInstalled ? unit.User : UsualUser) is { } user ? new ServiceAccount(user, unit) : null;
+    }
+
+    /// <summary>If the service runs as this user, the account has its groups and credentials, wherever the configuration is.</summary>
+    public static ServiceAccount Named(string user, bool isStore)
+    {
+        var unit = UnitOf(isStore);
+        return new(user, unit.User == user ? unit : null);
     }
 
     /// <summary>Runs <c>mailproxy ARGUMENTS</c> as the user, and prints its output. The caller must be root.</summary>
@@ -67,6 +74,8 @@ internal sealed class ServiceAccount(string user, ServiceUnit? unit)
             }
         }
     }
+
+    private static ServiceUnit UnitOf(bool isStore) => new($"mailproxy-{(isStore ? "store" : "proxy")}.service", ServiceUnit.Folders);
 
     private static async Task<(int ExitCode, string Output, string Errors)> RunAsync(
         string[] command, string? credentials, CancellationToken stop, bool showsOutput = false)

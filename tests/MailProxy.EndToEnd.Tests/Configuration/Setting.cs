@@ -35,7 +35,7 @@ internal sealed record Setting(
                 type.IsEnum ? NamesOf(type) : [.. property.GetCustomAttribute<AllowedValuesAttribute>()?.Values.Cast<string>() ?? []],
                 property.GetCustomAttribute<RegularExpressionAttribute>()?.Pattern,
                 property.IsDefined(typeof(RequiredAttribute)),
-                needsRestart || property.IsDefined(typeof(RestartOnlyAttribute)));
+                (needsRestart && !property.IsDefined(typeof(AppliedAtReloadAttribute))) || property.IsDefined(typeof(RestartOnlyAttribute)));
     }
 
     /// <summary>The names of an enum's members, as they are written in configuration files.</summary>

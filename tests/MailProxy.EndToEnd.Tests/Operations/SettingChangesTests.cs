@@ -78,6 +78,19 @@ public sealed class SettingChangesTests
         Assert.Equal(servesTls ? ["Tls:Certificate", "Log:Level"] : ["Log:Level"], SettingChanges.Between(new StoreConfig(), next));
     }
 
+    [Fact]
+    public void The_operators_change_without_a_restart_although_their_section_does_not()
+    {
+        var (running, next) = (Make(), Make());
+        (next.Admin.Port, next.Admin.TrustedOperators) = (1, ["operations"]);
+
+        RestartOnly.Keep(running, next, servesTls: true);
+
+        Assert.Equal(["Admin:TrustedOperators"], SettingChanges.Between(running, next));
+        Assert.False(RestartOnly.Has<ProxyConfig>("Admin:TrustedOperators", servesTls: true));
+        Assert.True(RestartOnly.Has<ProxyConfig>("Admin:Port", servesTls: true));
+    }
+
     private static ProxyConfig Make() => new()
     {
         Listeners = [new ListenerOptions { Protocol = MailProtocol.Imap, Port = 143 }],

@@ -31,7 +31,7 @@ public sealed class InitClusterTests : IDisposable
             var holders = files.Where(file => file.Key != path && file.Value.Contains(secret, StringComparison.Ordinal));
             var expected = Path.GetFileName(path) switch
             {
-                "admin.token" or "old.master.password" => "control-1 proxy-1 proxy-2",
+                "old.master.password" => "control-1 proxy-1 proxy-2",
                 "consul-gossip.key" => "control-1 proxy-1 proxy-2 store-1",
                 "cluster.id" => "control-1 old proxy-1 proxy-2 store-1",
                 "consul-management.token" => "control-1",
@@ -57,10 +57,69 @@ public sealed class InitClusterTests : IDisposable
         Run(Example);
         var before = Files();
 
-        Run(Changed("\"Machines\": [", """ "Machines": [ { "Name": "proxy-3", "Address": "2001:db8::13", "Roles": ["proxy"] }, """));
+        Run(Changed("\"Machines\": [", """ "Machines": [ { "Name": "proxy-3", "Address": "192.0.2.13", "Roles": ["proxy"] }, """));
 
-        Assert.Equal(["old/dovecot/mailproxy/2.3.conf", "old/dovecot/mailproxy/2.4.conf"], ChangedSince(before));
-        Assert.Equal("[2001:db8::13]:8081", ProxyOf("proxy-3").Http.Admin);
+        Assert.Equal(["old/dovecot/mailproxy/2.3.conf", "old/dovecot/mailproxy/2.4.conf", "old/dovecot/mailproxy/masters"], ChangedSince(before));
+        Assert.EndsWith(":allow_real_nets=192.0.2.13,192.0.2.15,192.0.2.11,192.0.2.12,192.0.2.7\n", Files()["old/dovecot/mailproxy/masters"]);
+    }
+
+    [Fact]
+    public void A_folder_with_a_shared_token_keeps_its_rights_until_they_are_separated()
+    {
+        System.IO.Directory.CreateDirectory(PathOf("secrets"));
+        File.WriteAllText(PathOf("secrets/admin.token"), "the-token-of-all-the-nodes\n");
+        File.WriteAllText(PathOf(".written.json"), """{ "secrets/admin.token": "0" }""");
+        Assert.Contains("add --separate-rights", Run(Example), StringComparison.Ordinal);
+        Assert.Equal("the-token-of-all-the-nodes\n", Files()["proxy-1/mailproxy/admin.token"]);
+        Assert.Equal(2, RightsReview.FindNotes(ProxyOf("proxy-1")).Count());
+        Assert.DoesNotContain(Files().Values, text => Regex.IsMatch(text, "TrustedOperators|allow_real_nets|\"Addresses\""));
+
+        Run(Example, separatesRights: true);
+        var separated = Files();
+
+        Assert.DoesNotContain("--separate-rights", Run(Example), StringComparison.Ordinal);
+        Assert.Empty(ChangedSince(separated));
+        Assert.StartsWith("secrets/admin.token.until-", Assert.Single(separated, file => file.Value.StartsWith("the-token", StringComparison.Ordinal)).Key);
+        Assert.Empty(RightsReview.FindNotes(ProxyOf("proxy-1")));
+    }
+
+    [Theory, InlineData("proxy", true), InlineData("dovecot", true), InlineData("operations", false)]
+    public void A_consul_server_that_serves_mail_gets_a_warning(string role, bool isWarned)
+    {
+        var report = Run(Changed("""[ "store" ]""", $"""[ "{role}", "consul" ]"""));
+
+        Assert.Equal(isWarned, report.Contains("store-1 has Consul's management token", StringComparison.Ordinal));
+    }
+
+    [Theory, InlineData("2001:db8::"), InlineData("2001:0DB8::"), InlineData("2001:db8:0:0:0:0:0:00")]
+    public void IPv6_is_taken_in_any_spelling(string prefix)
+    {
+        Run(Changed("192.0.2.", prefix));
+
+        Assert.Equal(("[2001:db8::11]:8081", "::"), (ProxyOf("proxy-1").Http.Admin, ProxyOf("proxy-1").Listeners[0].Address));
+        Assert.Contains("address=2001:db8::7 ", Files()["old/install"], StringComparison.Ordinal);
+        using var certificate = X509Certificate2.CreateFromPem(Files()["old/dovecot/mailproxy/dovecot.crt"]);
+        Assert.Contains("[2001:db8::7]", Transport.Tls.CertificateNames.DnsNamesOf(certificate));
+    }
+
+    [Fact]
+    public void A_dovecot_of_the_other_family_needs_the_other_addresses_of_the_nodes()
+    {
+        var file = Changed("192.0.2.7", "2001:db8::7").Replace("\"192.0.2.11\",", "\"192.0.2.11\", \"OtherAddresses\": [\"2001:DB8::11\"],", StringComparison.Ordinal);
+
+        Assert.Contains("old will not know the connections of control-1, proxy-2.", Run(file), StringComparison.Ordinal);
+        Assert.Contains(",2001:db8::11,", Files()["old/dovecot/mailproxy/masters"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Only_the_original_of_the_users_file_may_be_changed()
+    {
+        Run(Example);
+
+        InstalledCopy.RequireOriginal(_folder.File("users.json"));
+        var refusal = Assert.Throws<IOException>(() => InstalledCopy.RequireOriginal(PathOf("control-1/mailproxy/users.json")));
+
+        Assert.Contains("with --users users.json", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory, InlineData(360, false), InlineData(370, true), InlineData(1000, true)]
@@ -150,7 +209,7 @@ public sealed class InitClusterTests : IDisposable
         const string Own = """
             "proxy": {
               "relay": { "smarthost": "relay.example.org:587", "user": "us", "passwordfile": "relay.password" },
-              "Stores": { "Access": [ { "Store": "cyrus", "CertificateName": "imap.example.org" } ] },
+              "Stores": { "Access": [ { "Store": "cyrus", "CertificateName": "imap.example.org" }, { "store": "old", "Addresses": ["a", "b"] } ] },
               "Tls": { "Certificate": "/nowhere/tls.crt", "Key": "/nowhere/tls.key" } // only the machines have them
             },
             "HostName"
@@ -159,7 +218,9 @@ public sealed class InitClusterTests : IDisposable
         Run(Changed("\"HostName\"", Own));
 
         Assert.Equal(("us", false), (ProxyOf("proxy-2").Relay.User, ProxyOf("proxy-2").Relay.OfferSmtpUtf8));
-        Assert.Equal(["old", "cyrus"], ProxyOf("control-1").Stores.Access.Select(access => access.Store));
+        Assert.Equal(
+            ["old a,b Master", "store-1 192.0.2.21 External", "cyrus  "],
+            ProxyOf("control-1").Stores.Access.Select(access => $"{access.Store} {string.Join(',', access.Addresses)} {access.Login}"));
         Assert.Equal(["proxy-1", "proxy-2"], Files().Where(file => file.Value == "a secret").Select(file => file.Key.Split('/')[0]));
     }
 
@@ -168,6 +229,9 @@ public sealed class InitClusterTests : IDisposable
     [InlineData("\"proxy-2\"", "\"../x\"", "Machines:2:Name")]
     [InlineData("\"proxy-2\"", "\"secrets\"", "Machines:2:Name")]
     [InlineData("192.0.2.12", "192.0.2.012", "Machines:2:Address")]
+    [InlineData("192.0.2.12", "[2001:db8::12]:25", "Machines:2:Address")]
+    [InlineData("192.0.2.12", "fe80::12", "Machines:2:Address")]
+    [InlineData("192.0.2.12", "2001:db8::12", "the Consul agents of control-1 and proxy-2")]
     [InlineData("192.0.2.12", "proxy.example.org", "Machines:2:Address")]
     [InlineData("[ \"store\" ]", "[ \"store\", \"proxy\" ]", "Machines:3:Roles")]
     [InlineData("[ \"store\" ]", "[ \"stor\" ]", "Machines:3:Roles:0")]
@@ -237,11 +301,11 @@ public sealed class InitClusterTests : IDisposable
 
     private List<string> ChangedSince(SortedDictionary<string, string> before) => [.. before.Except(Files()).Select(file => file.Key)];
 
-    private string Run(string text, int daysAgo = 0, bool mayDropUsers = false, params string[] newSecrets)
+    private string Run(string text, int daysAgo = 0, bool mayDropUsers = false, bool separatesRights = false, params string[] newSecrets)
     {
         File.WriteAllText(_folder.File("cluster.json"), text);
         using var report = new StringWriter();
-        var renewal = new Renewal(DateTimeOffset.UtcNow.AddDays(-daysAgo), false, newSecrets);
+        var renewal = new Renewal(DateTimeOffset.UtcNow.AddDays(-daysAgo), false, newSecrets, separatesRights);
         ClusterSetup.Run(ClusterFile.Read(_folder.File("cluster.json")), renewal, mayDropUsers, report);
         return report.ToString();
     }

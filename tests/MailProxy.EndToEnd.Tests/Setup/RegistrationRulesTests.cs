@@ -16,6 +16,7 @@ public sealed class RegistrationRulesTests
     [InlineData("old 192.0.2.7 imap=143", false, "add --replace")]
     [InlineData("old 192.0.2.7 imap=143", true, "allowed")]
     [InlineData("old 192.0.2.8 imap=143", true, "has a server already")]
+    [InlineData("old 192.0.2.8 imap=143", false, "add: --replace --server mail-192-0-2-7")]
     [InlineData("old 192.0.2.8 imap=143 spread=one", false, "allowed")]
     [InlineData("old 192.0.2.8 imap=143 spread=one tls=none", false, "need the same tls")]
     [InlineData("new 192.0.2.7 imap=143", true, "only one name")]

@@ -62,6 +62,31 @@ public sealed class StaleRecordTests
         Assert.Equal(("new", "a b"), (await rig.WhereAsync(), rig.New.Bodies(Alice)));
     }
 
+    // A proxy's token can write the records of moves, but no pin.
+    [Theory]
+    [InlineData("finishing", "new", "mail-1", null, false), InlineData("activating", "new", "mail-1", null, false)]
+    [InlineData("finishing", "old", null, "true", false), InlineData("activating", "old", null, "true", false)]
+    [InlineData("finishing", "old", null, "true", true), InlineData("confirming", "new", "mail-1", null, true)]
+    public async Task A_forged_record_changes_no_route(string step, string from, string? server, string? via, bool isMoving)
+    {
+        await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
+        await StopAtAsync(rig, "confirming");
+        var (key, text) = Assert.Single(await rig.ExportAsync("moves"), entry => entry.Value.Contains("\"step\"", StringComparison.Ordinal));
+        if (!isMoving)
+        {
+            await rig.DoAsync(Abort);
+        }
+
+        var record = System.Text.Json.Nodes.JsonNode.Parse(text)!;
+        (record["step"], record["from"], record["server"], record["via"]) = (step, from, server, via);
+        await rig.PutAsync(key, record.ToJsonString());
+        var pins = await rig.ExportAsync("users");
+
+        Assert.Contains($"is recorded at step {step}, but ", await rig.FailAsync(Resume with { Via = via }));
+
+        Assert.Equal(pins, await rig.ExportAsync("users"));
+    }
+
     [Fact]
     public async Task After_the_new_store_has_lost_its_disk_the_named_commands_bring_the_mail_back()
     {

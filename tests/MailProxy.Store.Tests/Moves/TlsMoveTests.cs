@@ -20,6 +20,7 @@ public sealed class TlsMoveTests : IAsyncLifetime
     private TestStore _target = null!;
     private StoreMoves _sourceMoves = null!;
     private StoreHttpServer _server = null!;
+    private StoreAccess _access = null!;
 
     public async ValueTask InitializeAsync()
     {
@@ -27,9 +28,9 @@ public sealed class TlsMoveTests : IAsyncLifetime
         _target = await TestStore.OpenAsync();
         await _source.DeliverAsync("over TLS", Alice);
         _sourceMoves = new(_source.Engine, new MoveOptions(), "store-1", () => new HttpClient(), NullLogger.Instance, TimeProvider.System);
-        var access = new StoreAccess(new AccessOptions { TrustedClients = { "proxy-1" }, TrustedStores = { "store-2" } });
+        _access = new StoreAccess(new AccessOptions { TrustedClients = { "proxy-1" }, TrustedStores = { "store-2" } });
         var tls = new ServerTls(Certificates.ServerSettings with { Certificates = [Certificates.LocalServer] });
-        _server = new(new IPEndPoint(IPAddress.Loopback, 0), "store-1", _source.Engine, access, tls, NullLoggerFactory.Instance, _sourceMoves);
+        _server = new(new IPEndPoint(IPAddress.Loopback, 0), "store-1", _source.Engine, _access, tls, NullLoggerFactory.Instance, _sourceMoves);
         await _server.StartAsync(Stop);
     }
 
@@ -105,6 +106,32 @@ public sealed class TlsMoveTests : IAsyncLifetime
 
         using var proxy = Client(Certificates.Proxy);
         Assert.Equal(UserServing.Held, (await new StoreMoveClient(proxy).HoldAsync(Alice, new HoldRequest("m-1", 60), Stop)).Serving);
+    }
+
+    [Fact]
+    public async Task Beside_operators_a_proxy_may_only_ask_for_the_reports()
+    {
+        _access.UseOperators([Certificates.OtherClient.GetNameInfo(X509NameType.SimpleName, forIssuer: false)]);
+        using var ofProxy = Client(Certificates.Proxy);
+        using var ofOperator = Client(Certificates.OtherClient);
+        var user = $"/moves/users/{Uri.EscapeDataString(Alice)}";
+        string[] lines =
+        [
+            $"GET {user}", $"POST {user}/erase?move=m", $"PUT {user}/fence", $"DELETE {user}/left-behind?move=m", $"GET {user}/export?move=m",
+            $"GET {user}/mail", "GET /moves/users", "GET /moves/set-aside/a", "DELETE /moves/set-aside/a", "GET /moves/room", "GET /moves/set-aside",
+        ];
+
+        var allowed = new List<string>();
+        foreach (var line in lines)
+        {
+            using var request = new HttpRequestMessage(new(line.Split(' ')[0]), line.Split(' ')[1]);
+            using var response = await ofProxy.SendAsync(request, Stop);
+            allowed.AddRange(response.StatusCode == HttpStatusCode.Forbidden ? [] : [line]);
+        }
+
+        Assert.Equal(["GET /moves/room", "GET /moves/set-aside"], allowed);
+        Assert.Equal(PullPhase.Done, (await PullAsync(Certificates.StoreClient, Certificates.Authorities)).Phase);
+        Assert.Equal(UserServing.Held, (await new StoreMoveClient(ofOperator).HoldAsync(Alice, new HoldRequest("m-1", 60), Stop)).Serving);
     }
 
     [Fact]

@@ -13,12 +13,14 @@ from rigs.site import MASTER_USER, PROXIES
 from .layout import HOSTS, PAGE, REFERENCE_STORE, Host, addresses_of, names_of
 
 # Stands in for ssh. It needs the DNS and the network as ssh would. No machine listens on port 22, so a refusal shows that it is there.
+# The keys have forced commands, which get no arguments.
 SSH = """#!/bin/bash
 while [ "${1#root@}" = "$1" ]; do shift; done
 host=${1#root@}
 shift
 LC_ALL=C timeout 5 bash -c ": </dev/tcp/$host/22" 2>&1 | grep -q refused || { echo "ssh: cannot reach $host" >&2; exit 255; }
-eval "exec $(cat "$SITE_FOLDER/${host%%.*}/way")" 'sh -c "$*"'
+export SSH_ORIGINAL_COMMAND="$*"
+eval "exec $(cat "$SITE_FOLDER/${host%%.*}/way")" '${SSH_ORIGINAL_COMMAND%% *}'
 """
 # Stands in for a power switch that works whatever has failed. The request is deleted when it has been carried out.
 POWER_SWITCH = """#!/bin/bash
@@ -99,7 +101,7 @@ def consul_policies() -> dict[str, str]:
 def dovecot_lines(host: Host) -> str:
     [other] = [HOSTS[name] for name in names_of("dovecot") if name != host.name]
     replication = blocks("standby.md", "With the replicator of Dovecot 2.3")[0].replace("mail-2.example.org", other.dns_name)
-    store = dovecot.manual_lines().replace(" ".join(PROXIES), " ".join(addresses_of("proxy", "control")))
+    store = dovecot.manual_lines().replace(" ".join(PROXIES), " ".join(addresses_of("proxy")))
 
     # The users' sessions ask by ID which server they have reached.
     return f"{replication}{store}imap_id_send = name {host.name}\n"

@@ -121,6 +121,7 @@ class Machines(Site):
         self.write("bin/mail-fence", files.fence_host_script(self.folder), 0o755)
         self.write("bin/mailproxy", f'#!/bin/sh\nexec {shlex.join(tested_command())} "$@" --config proxy.json\n', 0o755)
         self.write("bin/consul", f'#!/bin/sh\nCONSUL_HTTP_TOKEN_FILE=../operator.token exec {shlex.quote(consul.binary())} "$@"\n', 0o755)
+        self.write("bin/mail-standby", blocks("standby.md", "A server that is behind", "sh")[1], 0o755)
         self.write("catch-up", blocks("standby.md", "A server that is behind", "sh")[0], 0o755)
         self.write("fence", blocks(PAGE, "A fence", "sh")[0], 0o755)
         (self.folder / "power").mkdir()

@@ -27,7 +27,8 @@ cd {folder}
 test ! -e stalled || exit 255
 while [ "${{1#root@}}" = "$1" ]; do shift; done
 server=${{1#root@}}
-eval "exec $(cat "$server/way")" 'sh -c "$2"'
+export SSH_ORIGINAL_COMMAND="$2"
+eval "exec $(cat "$server/way")" mail-standby
 """
 
 
@@ -167,6 +168,7 @@ def start_pair(site: Cluster, meta: dict[str, str]) -> Pair:
     """Starts both servers and two proxies. Each user has one message, and the standby has caught up."""
     pair = Pair(site)
     site.write("bin/ssh", SSH.format(folder=site.folder), 0o755)
+    site.write("bin/mail-standby", blocks("standby.md", "A server that is behind", "sh")[1], 0o755)
     site.write("catch-up", blocks("standby.md", "A server that is behind", "sh")[0], 0o755)
     site.write("promote", f'#!/bin/sh\necho "$2" >>{site.folder}/promoted\n', 0o755)
     site.write("stalled", "")

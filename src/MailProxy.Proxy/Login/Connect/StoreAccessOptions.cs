@@ -1,11 +1,17 @@
 namespace MailProxy.Proxy.Login.Connect;
 
-/// <summary>The settings of one store that has its own CA, certificate name or account.</summary>
+/// <summary>The settings of one store that has its own CA, certificate name or account, or whose registration is fixed.</summary>
 public sealed class StoreAccessOptions
 {
     /// <summary>Id of the store.</summary>
     [Required]
     public string Store { get; set; } = "";
+
+    /// <summary>Addresses of the store's servers, as they are registered. A registration in Consul with another one is ignored. Empty: any.</summary>
+    public List<string> Addresses { get; set; } = [];
+
+    /// <summary>How the proxy logs in at this store. A registration in Consul with another method, or with tls=none, is ignored. Not set: any.</summary>
+    public StoreLoginMethod? Login { get; set; }
 
     /// <summary>PEM file with the only CAs that are trusted for this store. Empty: Stores:Tls:Authorities.</summary>
     public string Authorities { get; set; } = "";
@@ -27,6 +33,11 @@ public sealed class StoreAccessOptions
         if (StoreId.Problem(Store) is { } problem)
         {
             yield return $"{path}:{nameof(Store)}: {problem}.";
+        }
+
+        foreach (var address in Addresses.Where(address => Uri.CheckHostName(address) == UriHostNameType.Unknown))
+        {
+            yield return $"{path}:{nameof(Addresses)}: '{address}' is neither a host name nor an IP address.";
         }
 
         if (Authorities.Length > 0 && PemFiles.FindProblem(Authorities) is { } unreadable)

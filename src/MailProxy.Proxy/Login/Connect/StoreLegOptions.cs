@@ -59,8 +59,11 @@ public class StoreLegOptions
     /// </summary>
     public List<SourceOptions> Sources { get; set; } = [];
 
-    /// <summary>Stores that have their own CA, certificate name or account.</summary>
+    /// <summary>Stores that have their own CA, certificate name or account, or whose registrations are fixed.</summary>
     public List<StoreAccessOptions> Access { get; set; } = [];
+
+    public IEnumerable<FixedStore> FixedStores() => Access.Where(entry => entry.Addresses.Count > 0 || entry.Login is not null)
+        .Select(entry => new FixedStore(entry.Store, entry.Addresses, entry.Login?.ToString().ToLowerInvariant()));
 
     /// <summary>Returns the source addresses for the store that has this host, or null if there are none.</summary>
     public SourceAddresses? SourcesAt(string host, IRouter router) => Sources.Count == 0 ? null : SourcesOf(

@@ -3,7 +3,7 @@ using MailProxy.Transport;
 
 namespace MailProxy.Proxy.Login.Connect;
 
-/// <summary>Tests a store's address. The test connects, reads the greeting and starts TLS, as a login does. The test ends without naming a user.</summary>
+/// <summary>Tests a store's address. The test connects, reads the greeting and starts TLS, as a login does. It names no user, unless it has a Recipient.</summary>
 /// <param name="stores">Has the source addresses. Null for relays.</param>
 internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls, string hostName, StoreLegOptions? stores = null) : IStoreProbe
 {
@@ -12,6 +12,9 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
 
     /// <summary>The account with which the test logs in at a relay; null for none.</summary>
     public MasterAccount? Account { get; init; }
+
+    /// <summary>A mailbox that the store must take at RCPT, in SMTP's syntax. No message follows. Null for none.</summary>
+    public string? Recipient { get; init; }
 
     /// <summary>Is called if the store works, but cannot learn the clients' addresses on this port.</summary>
     public Action<HiddenClients>? ClientsAreHidden { get; init; }
@@ -139,6 +142,11 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
                 return ProblemOf(failed);
             }
 
+            if (Recipient is not null && await TryRecipientAsync(wire, Recipient, cancellationToken) is { } refusal)
+            {
+                return new(refusal);
+            }
+
             if (ClientsAreHidden is not null && service != StoreService.Http && WhyHidden(connection, leg, service) is { } why)
             {
                 ClientsAreHidden(why);
@@ -159,6 +167,21 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
 
             await connection.DisposeAsync();
         }
+    }
+
+    private static async Task<string?> TryRecipientAsync(ProtocolConnection wire, string mailbox, CancellationToken cancellationToken)
+    {
+        foreach (var command in new[] { "MAIL FROM:<>", $"RCPT TO:<{mailbox}>" })
+        {
+            await wire.SendAsync($"{command}\r\n", cancellationToken);
+            var reply = (await SmtpStoreOpening.ReadAsync(wire, cancellationToken)).Value?.Reply;
+            if (reply is not { Code: >= 200 and < 300 })
+            {
+                return $"{command} gets {(reply is null ? "no valid answer" : $"{reply.Code} {string.Join(' ', reply.Lines)}")}";
+            }
+        }
+
+        return null;
     }
 
     private static HiddenClients? WhyHidden(ConnectionContext connection, StoreLeg leg, StoreService service)

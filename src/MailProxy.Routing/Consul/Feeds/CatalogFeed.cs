@@ -3,6 +3,7 @@ namespace MailProxy.Routing.Consul.Feeds;
 /// <summary>Reads the stores and their health checks from Consul. If Consul suddenly lists no store at all, the known stores stay in use.</summary>
 internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, IFeed
 {
+    private readonly Lock _gate = new();
     private readonly FeedContext _context;
     private readonly string _service;
     private readonly BlockingWatch<IReadOnlyList<ServiceHealth>> _watch;
@@ -11,6 +12,8 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
     private readonly ServiceProblems _problems;
     private readonly VanishedStores _vanished;
     private volatile IReadOnlyList<ServiceHealth> _current = [];
+    private Dictionary<string, FixedStore> _fixed = [];
+    private volatile string[] _refusals = [];
     private bool _loaded;
     private volatile string? _doubt;
     private volatile bool _isFiltered;
@@ -42,8 +45,21 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
         {
             var vanished = _vanished.Ids.Select(
                 id => $"catalog: Consul no longer lists {PrintableText.Of(id)}; it stays in use for {VanishedStores.KeptFor.TotalMinutes:0} min while it works");
-            string?[] own = [_doubt, _isFiltered ? Denial : null, .. vanished];
+            string?[] own = [_doubt, _isFiltered ? Denial : null, .. vanished, .. _refusals];
             return FeedProblems.Of(Name, _watch.Status, doubt: null).Concat(own.OfType<string>().Select(RoutingProblem.Other));
+        }
+    }
+
+    public void Fix(IEnumerable<FixedStore> stores)
+    {
+        lock (_gate)
+        {
+            _fixed = stores.ToDictionary(store => store.Id, StringComparer.Ordinal);
+
+            if (_loaded)
+            {
+                Publish();
+            }
         }
     }
 
@@ -95,7 +111,15 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
 
     private void Take(IReadOnlyList<ServiceHealth> answer)
     {
-        _current = _vanished.Join(answer, [.. _current.Where(instance => !MayGoAtOnce(instance))]);
+        lock (_gate)
+        {
+            _current = _vanished.Join(answer, [.. _current.Where(instance => !MayGoAtOnce(instance))]);
+            Publish();
+        }
+    }
+
+    private void Publish()
+    {
         var next = Read(_current);
         if (!_loaded || !Same(_known, next))
         {
@@ -106,6 +130,23 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
             _loaded = true;
             _context.Router.Publish(view => Apply(view, next), change);
         }
+    }
+
+    // A registration that was changed must not take the store away, so its last allowed form stays in use.
+    private StoreInstance? Allowed(StoreInstance instance, StoreInstance? lastGood, List<string> refusals)
+    {
+        if (!_fixed.TryGetValue(instance.Id, out var rule))
+        {
+            return instance;
+        }
+
+        if (rule.ProblemOf(instance.Address, instance.Tls, instance.Login) is not { } problem)
+        {
+            return instance with { Login = rule.Login ?? instance.Login };
+        }
+
+        refusals.Add($"catalog: the registration on node {PrintableText.Of(instance.Node)} is ignored, because {problem}");
+        return lastGood is not null && rule.ProblemOf(lastGood.Address, lastGood.Tls, lastGood.Login) is null ? lastGood : null;
     }
 
     // Such a server was removed on purpose if it vanishes. One with an agent also vanishes when it is stopped for a repair.
@@ -134,17 +175,21 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
     private Dictionary<string, StoreNode> Read(IReadOnlyList<ServiceHealth> answer)
     {
         var problems = new HashSet<string>();
+        var refusals = new List<string>();
         var instances = new Dictionary<(string Id, string Node), StoreInstance>();
         foreach (var said in answer.OrderBy(i => i.Service.Id, StringComparer.Ordinal).ThenBy(i => i.Node.Node, StringComparer.Ordinal))
         {
             var key = (said.Service.Id, said.Node.Node);
-            if (StoreInstanceReader.Read(said, _read.GetValueOrDefault(key), problems) is { } instance)
+            var lastGood = _read.GetValueOrDefault(key);
+            if (StoreInstanceReader.Read(said, lastGood, problems) is { } read && Allowed(read, lastGood, refusals) is { } instance)
             {
                 instances[key] = instance;
             }
         }
 
         _read = instances;
+        _refusals = [.. refusals];
+        problems.UnionWith(refusals);
         var next = instances.Values.GroupBy(instance => instance.Id, StringComparer.Ordinal).ToDictionary(
             group => group.Key,
             group => WithFirstServer(StoreMerge.Of(

@@ -11,6 +11,7 @@ internal sealed class AdminAccess : IDisposable
     private readonly FollowedFile<AdminToken>? _readToken;
     private readonly FollowedFile<OperatorsFile>? _operators;
     private readonly ServerTlsFiles? _tls;
+    private readonly NodeTrust _nodes;
 
     /// <exception cref="CertificateFileException">A file cannot be used.</exception>
     public AdminAccess(AdminOptions options, ILogger logger, TimeProvider time)
@@ -19,6 +20,8 @@ internal sealed class AdminAccess : IDisposable
         _readToken = options.ReadTokenFile.Length == 0 ? null : new FollowedFile<AdminToken>(options.ReadTokenFile, AdminTokenFile.Load, logger, time);
         _operators = options.OperatorsFile.Length == 0 ? null : new FollowedFile<OperatorsFile>(options.OperatorsFile, OperatorsFile.Load, logger, time);
         _tls = options.ToTls() is { } tls ? new ServerTlsFiles(tls, logger, time) : null;
+        _nodes = new(logger, time);
+        Use(options);
     }
 
     /// <summary>The token that clients must send; null if they need none.</summary>
@@ -33,12 +36,20 @@ internal sealed class AdminAccess : IDisposable
     public Func<SslServerAuthenticationOptions>? Tls => _tls is null ? null : Handshake;
 
     /// <summary>The reason why a changed token or certificate file was rejected; null if no file was rejected.</summary>
-    public string? Refusal => _token?.Refusal ?? _readToken?.Refusal ?? _operators?.Current.Problem ?? _tls?.Refusal;
+    public string? Refusal => _token?.Refusal ?? _readToken?.Refusal ?? _operators?.Current.Problem ?? _tls?.Refusal ?? _nodes.Refusal;
 
     public IEnumerable<X509Certificate2> Certificates => _tls?.Tls.Current.Certificates ?? [];
 
+    /// <summary>Applies the settings that need no restart.</summary>
+    /// <exception cref="CertificateFileException">A file cannot be used.</exception>
+    public void Use(AdminOptions options) => _nodes.Use(options);
+
+    /// <inheritdoc cref="NodeTrust.RoleOf"/>
+    public AdminRole? RoleOfNode(X509Certificate2 verified) => _nodes.RoleOf(verified);
+
     public void Reload()
     {
+        _nodes.Reload();
         _token?.Reload();
         _readToken?.Reload();
         _operators?.Reload();
@@ -51,6 +62,7 @@ internal sealed class AdminAccess : IDisposable
         _readToken?.Dispose();
         _operators?.Dispose();
         _tls?.Dispose();
+        _nodes.Dispose();
     }
 
     private SslServerAuthenticationOptions Handshake()
@@ -60,19 +72,29 @@ internal sealed class AdminAccess : IDisposable
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
             ServerCertificateContext = _tls!.Tls.CertificateFor(null),
         };
-        if (_tls.Tls.Current.ClientAuthorities is { } authorities)
+        var (ofOperators, ofNodes) = (_tls.Tls.Current.ClientAuthorities, _nodes.Authorities);
+        if (ofOperators is null && ofNodes is null)
         {
-            options.ClientCertificateRequired = true;
-            options.CertificateChainPolicy = new X509ChainPolicy
-            {
-                RevocationMode = X509RevocationMode.NoCheck,
-                DisableCertificateDownloads = true,
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-            };
-            options.CertificateChainPolicy.CustomTrustStore.AddRange(authorities);
+            return options;
+        }
 
-            // A resumed TLS session would skip the check of the client's certificate, even after a change of the trusted CAs.
-            options.AllowTlsResume = false;
+        options.ClientCertificateRequired = true;
+        options.CertificateChainPolicy = new X509ChainPolicy
+        {
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+        };
+        options.CertificateChainPolicy.CustomTrustStore.AddRange(ofOperators ?? []);
+        options.CertificateChainPolicy.CustomTrustStore.AddRange(ofNodes ?? []);
+
+        // A resumed TLS session would skip the check of the client's certificate, even after a change of the trusted CAs.
+        options.AllowTlsResume = false;
+        if (ofOperators is null)
+        {
+            // People have only a token.
+            options.RemoteCertificateValidationCallback = (_, shown, _, errors) => shown is null || errors == SslPolicyErrors.None;
+            options.ServerCertificateContext = _nodes.NamingAuthorities(options.ServerCertificateContext!, ofNodes!);
         }
 
         return options;

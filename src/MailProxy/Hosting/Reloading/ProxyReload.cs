@@ -42,6 +42,7 @@ internal sealed class ProxyReload(
     protected override async Task<IReadOnlyList<string>> ApplyAsync(ProxyConfig next, string[] changed)
     {
         var settings = SettingsOf(next, parts.Certificates, parts.Tokens);
+        access?.Use(next.Admin);
         if (IsIn("Tls", changed))
         {
             parts.Certificates.Server?.Use(next.Tls);
@@ -63,6 +64,11 @@ internal sealed class ProxyReload(
         }
 
         parts.Proxy.Use(settings);
+        if (IsIn("Stores:Access", changed))
+        {
+            (parts.Routing as RoutingService)?.Fix(next.Stores.FixedStores());
+        }
+
         if (IsIn("Routing:Stores", changed) || IsIn("Routing:DefaultStore", changed))
         {
             (parts.Routing as StaticRouting)?.Use(next.Routing);

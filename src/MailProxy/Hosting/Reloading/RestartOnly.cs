@@ -11,12 +11,13 @@ internal static class RestartOnly
         where TConfig : INodeConfig
     {
         var section = typeof(TConfig);
-        foreach (var name in path.Split(':'))
+        var names = path.Split(':');
+        foreach (var (index, name) in names.Index())
         {
             var property = section.GetProperty(name)!;
             if (IsMarked(property))
             {
-                return true;
+                return !ExceptionsIn(property).Any(setting => setting.Name == names.ElementAtOrDefault(index + 1));
             }
 
             section = property.PropertyType;
@@ -41,7 +42,7 @@ internal static class RestartOnly
         {
             if (IsMarked(property))
             {
-                property.SetValue(next, property.GetValue(running));
+                property.SetValue(next, KeptValueOf(property, running, next));
             }
             else if (SettingNames.IsSection(property.PropertyType))
             {
@@ -49,6 +50,25 @@ internal static class RestartOnly
             }
         }
     }
+
+    private static object? KeptValueOf(PropertyInfo property, object running, object next)
+    {
+        var exceptions = ExceptionsIn(property).ToList();
+        if (exceptions.Count == 0)
+        {
+            return property.GetValue(running);
+        }
+
+        // The running section must not change, because the reload may still be refused.
+        var clone = typeof(object).GetMethod(nameof(MemberwiseClone), BindingFlags.Instance | BindingFlags.NonPublic)!;
+        var kept = clone.Invoke(property.GetValue(running), null);
+        exceptions.ForEach(setting => setting.SetValue(kept, setting.GetValue(property.GetValue(next))));
+        return kept;
+    }
+
+    private static IEnumerable<PropertyInfo> ExceptionsIn(PropertyInfo section) => SettingNames.IsSection(section.PropertyType)
+        ? SettingNames.Of(section.PropertyType).Where(setting => setting.IsDefined(typeof(AppliedAtReloadAttribute)))
+        : [];
 
     private static bool IsMarked(PropertyInfo property) => property.IsDefined(typeof(RestartOnlyAttribute));
 }

@@ -1,9 +1,9 @@
 namespace MailProxy.Hosting.Reloading;
 
-/// <summary>Applies a changed configuration to a running store. Only certificates, keys and the log level change without a restart.</summary>
+/// <summary>Applies a changed configuration to a running store. Only certificates, keys, operators and the log level change without a restart.</summary>
 internal sealed class StoreReload(
-    StoreConfig first, ConfigSource<StoreConfig>? source, ServerTlsFiles? tls, StoreTokenVerifier? tokens, ILoggerFactory loggers, TimeProvider time,
-    ILogger logger)
+    StoreConfig first, ConfigSource<StoreConfig>? source, ServerTlsFiles? tls, StoreTokenVerifier? tokens, StoreAccess access,
+    ILoggerFactory loggers, TimeProvider time, ILogger logger)
     : NodeReload<StoreConfig>(first.Node.Name, first, source, time, logger)
 {
     protected override IReadOnlyList<string> ReadFiles()
@@ -24,6 +24,7 @@ internal sealed class StoreReload(
             tls?.Use(next.Tls);
         }
 
+        access.UseOperators(next.Access.TrustedOperators);
         if (loggers is LeveledLoggerFactory leveled)
         {
             leveled.Level = next.Log.Level;

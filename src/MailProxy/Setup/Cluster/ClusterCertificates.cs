@@ -53,7 +53,7 @@ internal sealed class ClusterCertificates(ClusterSecrets secrets, Renewal renewa
         var builder = new SubjectAlternativeNameBuilder();
         foreach (var name in names)
         {
-            if (IPAddress.TryParse(name, out var address))
+            if (!name.StartsWith('[') && IPAddress.TryParse(name, out var address))
             {
                 builder.AddIpAddress(address);
             }
@@ -93,7 +93,7 @@ internal sealed class ClusterCertificates(ClusterSecrets secrets, Renewal renewa
 
         CertificateUse[] uses = authority switch
         {
-            OfConsul => [CertificateUse.Server, CertificateUse.Client],
+            OfConsul or OfAdmin => [CertificateUse.Server, CertificateUse.Client],
             OfClients => [CertificateUse.Client],
             _ => [CertificateUse.Server],
         };

@@ -7,14 +7,23 @@ internal sealed class ClusterMachine
     public string Name { get; set; } = "";
 
     /// <summary>The IP address at which the other machines reach it.</summary>
-    public string Address { get; set; } = "";
+    public string Address { get; set => field = PlainAddress.Of(value) ?? value; } = "";
+
+    /// <summary>Further addresses from which its connections may come. Dovecots let a proxy log in only from its known addresses.</summary>
+    public List<string> OtherAddresses { get; set; } = [];
 
     public List<MachineRole> Roles { get; set; } = [];
+
+    internal IEnumerable<string> Addresses => OtherAddresses.Select(other => PlainAddress.Of(other) ?? other).Prepend(Address);
+
+    internal bool IsIpV6 => PlainAddress.IsIpV6(Address);
 
     internal bool HasAgent => Roles.Exists(role => role != MachineRole.Dovecot);
 
     /// <summary>True if it runs <c>mailproxy proxy</c>, and so logs in at stores.</summary>
     internal bool RunsProxy => Is(MachineRole.Proxy) || Is(MachineRole.Operations);
+
+    internal bool ServesMail => Is(MachineRole.Proxy) || Is(MachineRole.Store) || Is(MachineRole.Dovecot);
 
     public bool Is(MachineRole role) => Roles.Contains(role);
 
@@ -30,9 +39,14 @@ internal sealed class ClusterMachine
             yield return $"{path}:Name: give up to 63 small letters, digits and hyphens, such as proxy-1, but not secrets or policies.";
         }
 
-        if (!IsPlainAddress(Address))
+        if (PlainAddress.Of(Address) is null)
         {
             yield return $"{path}:Address: give the IP address at which other machines reach it, such as 192.0.2.11 or 2001:db8::11.";
+        }
+
+        if (OtherAddresses.Exists(other => PlainAddress.Of(other) is null))
+        {
+            yield return $"{path}:OtherAddresses: give single IP addresses, such as 192.0.2.111 or 2001:db8::11.";
         }
 
         if (Roles.Count == 0 || Roles.Count(role => role != MachineRole.Consul) > 1)
@@ -40,11 +54,6 @@ internal sealed class ClusterMachine
             yield return $"{path}:Roles: give one of proxy, operations, store and dovecot, or consul, or consul with one of these.";
         }
     }
-
-    // .NET also reads "10.1" and "010.0.0.1", as other addresses than people mean.
-    private static bool IsPlainAddress(string text) =>
-        IPAddress.TryParse(text, out var address) && address.ToString() == text && !text.Contains('%', StringComparison.Ordinal)
-        && !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
 }
 
 internal enum MachineRole

@@ -9,7 +9,16 @@ internal sealed class ClusterSecrets(OutputFolder output, IReadOnlyList<string> 
     public const string GossipKey = "consul-gossip.key";
     public const string ManagementToken = "consul-management.token";
 
+    /// <summary>Only a folder whose cluster has no separate rights has this secret.</summary>
+    public const string SharedAdminToken = "admin.token";
+
     private readonly Dictionary<string, string> _made = [];
+
+    /// <summary>True to end the shared rights.</summary>
+    public bool SeparatesRights { get; init; }
+
+    /// <summary>False while the proxies have the rights of the operations nodes.</summary>
+    public bool HasSeparateRights => SeparatesRights || !output.Known.Contains($"{Folder}/{SharedAdminToken}");
 
     /// <summary>True if a secret was asked for that is not on the disk.</summary>
     public bool HasNew => _made.Count > 0;
@@ -78,9 +87,14 @@ internal sealed class ClusterSecrets(OutputFolder output, IReadOnlyList<string> 
 
             output.Replace($"{Folder}/{name}", Encoding.UTF8.GetBytes(text + "\n"));
         }
+
+        if (SeparatesRights)
+        {
+            output.Retire($"{Folder}/{SharedAdminToken}", $"{Folder}/{SharedAdminToken}.until-{now.ToUnixTimeMilliseconds()}");
+        }
     }
 }
 
 /// <param name="IsForAll">True to renew each certificate, however long it lasts.</param>
 /// <param name="Secrets">The names of the secrets that are made anew.</param>
-internal sealed record Renewal(DateTimeOffset Now, bool IsForAll, IReadOnlyList<string> Secrets);
+internal sealed record Renewal(DateTimeOffset Now, bool IsForAll, IReadOnlyList<string> Secrets, bool SeparatesRights = false);

@@ -10,7 +10,7 @@ internal static class ClusterSetup
     public static void Run(ClusterFile cluster, Renewal renewal, bool mayDropUsers, TextWriter report)
     {
         using var output = new OutputFolder(cluster.Output);
-        var secrets = new ClusterSecrets(output, renewal.Secrets);
+        var secrets = new ClusterSecrets(output, renewal.Secrets) { SeparatesRights = renewal.SeparatesRights };
         var certificates = new ClusterCertificates(secrets, renewal);
         var folders = cluster.Machines.ConvertAll(machine => Fill(cluster, new(machine, secrets, certificates)));
         if (!mayDropUsers)
@@ -36,7 +36,7 @@ internal static class ClusterSetup
             output.SaveRecord();
         }
 
-        foreach (var warning in Warnings(cluster, output))
+        foreach (var warning in Warnings(cluster, output).Concat(WarningsOfRights(cluster, secrets)))
         {
             report.WriteLine($"Warning: {warning}");
         }
@@ -109,6 +109,21 @@ internal static class ClusterSetup
         }
     }
 
+    private static IEnumerable<string> WarningsOfRights(ClusterFile cluster, ClusterSecrets secrets)
+    {
+        if (!secrets.HasSeparateRights)
+        {
+            yield return "each proxy has an operator's rights. When all nodes run this version, add --separate-rights (docs/cluster.md).";
+        }
+
+        // A Consul server has all tokens in its data too, so leaving this one out would not help.
+        foreach (var server in cluster.With(MachineRole.Consul).Where(server => server.ServesMail))
+        {
+            yield return $"{server.Name} has Consul's management token, because it is a Consul server. Whoever breaks into it can change every route. "
+                + "Give the role consul only to machines that serve no mail.";
+        }
+    }
+
     private static IEnumerable<string> Warnings(ClusterFile cluster, OutputFolder output)
     {
         var written = output.Known.Where(name => Path.GetFileName(name) == "install" && File.Exists(output.PathOf(name)));
@@ -125,6 +140,16 @@ internal static class ClusterSetup
         if (cluster.Proxy.Relay is { Smarthost.Length: 0, PoolService.Length: 0 })
         {
             yield return "users cannot send mail to other domains until you set Proxy:Relay:Smarthost.";
+        }
+
+        foreach (var dovecot in cluster.With(MachineRole.Dovecot))
+        {
+            var unknown = cluster.Machines.Where(node => node.RunsProxy && node.Addresses.All(one => PlainAddress.IsIpV6(one) != dovecot.IsIpV6));
+            if (string.Join(", ", unknown.Select(node => node.Name)) is { Length: > 0 } names)
+            {
+                yield return $"{dovecot.Name} will not know the connections of {names}. Give their {(dovecot.IsIpV6 ? "IPv6" : "IPv4")} addresses "
+                    + "in OtherAddresses.";
+            }
         }
 
         if (cluster.With(MachineRole.Consul).Count % 2 == 0)

@@ -12,8 +12,9 @@ internal sealed class ConsulSetup(ClusterFile cluster, TimeSpan patience, TextWr
 
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
 
+    /// <returns>False if a node has not come while it was waited for.</returns>
     /// <param name="revoked">The machines whose tokens are deleted, unless their folders have them.</param>
-    public async Task RunAsync(IReadOnlyList<string> revoked, CancellationToken stop)
+    public async Task<bool> RunAsync(IReadOnlyList<string> revoked, CancellationToken stop)
     {
         using var output = new OutputFolder(cluster.Output);
         var secrets = new ClusterSecrets(output, []);
@@ -44,7 +45,7 @@ internal sealed class ConsulSetup(ClusterFile cluster, TimeSpan patience, TextWr
 
         report.WriteLine($"Tokens: {missing.Count} made, {wanted.Count - missing.Count} were there.");
         await RevokeAsync(acl, unused, revoked, stop);
-        await AwaitNodesAsync(options, stop);
+        return await AwaitNodesAsync(options, stop) || patience == TimeSpan.Zero;
     }
 
     private static AclToken TokenOf(ClusterMachine machine, string purpose, ClusterSecrets secrets)
@@ -128,7 +129,7 @@ internal sealed class ConsulSetup(ClusterFile cluster, TimeSpan patience, TextWr
     }
 
     // An agent remembers for 30 s that a token was unknown.
-    private async Task AwaitNodesAsync(ConsulOptions options, CancellationToken stop)
+    private async Task<bool> AwaitNodesAsync(ConsulOptions options, CancellationToken stop)
     {
         using var admin = new ClusterAdmin(options, time);
         var nodes = cluster.Machines.Where(machine => machine.RunsProxy || machine.Is(MachineRole.Store)).Select(machine => machine.Name).ToList();
@@ -139,13 +140,13 @@ internal sealed class ConsulSetup(ClusterFile cluster, TimeSpan patience, TextWr
             if (absent.Length == 0)
             {
                 report.WriteLine($"These nodes are in Consul: {string.Join(", ", nodes)}.");
-                return;
+                return true;
             }
 
             if (time.GetElapsedTime(began) >= patience)
             {
                 report.WriteLine($"Warning: not in Consul yet: {absent}. Install the folder there, and look into: journalctl -u 'mailproxy-*'");
-                return;
+                return false;
             }
 
             if (absent != told)

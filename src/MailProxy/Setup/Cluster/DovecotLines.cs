@@ -15,6 +15,17 @@ internal static class DovecotLines
     private const string Folder = "dovecot/mailproxy";
     private const string Installed = $"/etc/{Folder}";
 
+    private const string Unit = $"""
+        # {MachineFolder.Heading}
+        # Dovecot does not start before this machine has the address of the cluster's ports, which may come late by DHCP or a VPN.
+        [Unit]
+        StartLimitIntervalSec=0
+
+        [Service]
+        Restart=on-failure
+        RestartSec=2
+        """;
+
     /// <summary>The proxies ask for this name (SNI), so mail programs go on getting the server's own certificate.</summary>
     public static string CertificateNameOf(ClusterMachine dovecot) => $"{dovecot.Name}.stores.mailproxy.internal";
 
@@ -23,16 +34,18 @@ internal static class DovecotLines
     public static void Add(ClusterFile cluster, MachineFolder folder)
     {
         var machine = folder.Machine;
-        var proxies = cluster.With(MachineRole.Proxy).Select(proxy => proxy.Address).ToList();
+        var proxies = cluster.With(MachineRole.Proxy).SelectMany(proxy => proxy.Addresses).ToList();
 
         // The password has 192 random bits, so a slow hash would only make each login slow.
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(folder.Secrets.Password(PasswordFileOf(machine))));
-        folder.Add($"{Folder}/masters", $"{MasterUser}:{{SHA256}}{Convert.ToBase64String(hash)}");
+        var fields = folder.Secrets.HasSeparateRights ? $"::::::allow_real_nets={string.Join(',', MasterClientsOf(cluster, machine))}" : "";
+        folder.Add($"{Folder}/masters", $"{MasterUser}:{{SHA256}}{Convert.ToBase64String(hash)}{fields}");
 
         // Dovecot would take a line end for a part of the password.
         folder.Files[$"{Folder}/{DoveadmPassword}"] = Encoding.UTF8.GetBytes(folder.Secrets.Password(DoveadmPassword));
         folder.AddAuthority(Folder, ClusterCertificates.OfStores);
-        folder.AddCertificate($"{Folder}/dovecot", ClusterCertificates.OfStores, CertificateNameOf(machine), machine.Address);
+        folder.AddCertificate($"{Folder}/dovecot", ClusterCertificates.OfStores, NamesOf(machine));
+        folder.Add("systemd/system/dovecot.service.d/mailproxy.conf", Unit);
         folder.Add($"{Folder}/2.3.conf", $$"""
             # {{MachineFolder.Heading}}
             protocols = $protocols lmtp
@@ -78,7 +91,19 @@ internal static class DovecotLines
             """);
     }
 
+    // dsync of Dovecot 2.3 looks for an IPv6 address among the DNS names, with its brackets.
+    private static string[] NamesOf(ClusterMachine dovecot) => dovecot.IsIpV6
+        ? [CertificateNameOf(dovecot), dovecot.Address, $"[{dovecot.Address}]"]
+        : [CertificateNameOf(dovecot), dovecot.Address];
+
+    // The server's own address lets its administrator try the account.
+    private static IEnumerable<string> MasterClientsOf(ClusterFile cluster, ClusterMachine dovecot) =>
+        cluster.Machines.Where(machine => machine.RunsProxy).Append(dovecot).SelectMany(machine => machine.Addresses);
+
     private static string Ports(ClusterMachine machine, string listen, string certificate) => $$"""
+        # A new proxy or certificate needs a reload, which must not end the sessions.
+        shutdown_clients = no
+
         # LMTP has no login, so a firewall must keep all but the cluster from this port.
         service lmtp {
           inet_listener mailproxy {

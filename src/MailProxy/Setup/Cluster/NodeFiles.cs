@@ -10,12 +10,18 @@ internal sealed class NodeFiles(ClusterFile cluster, MachineFolder folder)
 
     // Stores trust these names of the roles, so a new machine needs no restart of the stores.
     private const string ProxyName = "proxy.mailproxy.internal";
+    private const string OperationsName = "operations.mailproxy.internal";
     private const string StoreName = "store.mailproxy.internal";
 
     // A node for operations takes these from the proxies' settings. The others have secrets that it does not need.
     private static readonly string[] SharedSections = ["Directory", "Stores", "Routing", "Limits", "Watch", "Admin", "Shared", "Log"];
 
     private ClusterMachine Machine => folder.Machine;
+
+    private bool HasSeparateRights => folder.Secrets.HasSeparateRights;
+
+    // An operations node logs in as a proxy does.
+    private string[] RoleNames => HasSeparateRights && Machine.Is(MachineRole.Operations) ? [ProxyName, OperationsName] : [ProxyName];
 
     public static bool HasTrialCertificate(ClusterFile cluster) => !cluster.Proxy.HasCertificates;
 
@@ -85,6 +91,11 @@ internal sealed class NodeFiles(ClusterFile cluster, MachineFolder folder)
               "Metrics": { "Listen": "{{Machine.At(8081)}}" }
             }
             """);
+        if (HasSeparateRights)
+        {
+            config["Access"]!["TrustedOperators"] = new JsonArray(OperationsName);
+        }
+
         folder.AddAuthority(Folder, OfClients);
         folder.AddCertificate($"{Folder}/store", OfStores, Machine.Address);
         OwnSettings.Merge(config, cluster.SettingsFor(MachineRole.Store));
@@ -94,11 +105,11 @@ internal sealed class NodeFiles(ClusterFile cluster, MachineFolder folder)
     private static JsonObject Parse(string json) => ClusterFile.Parse(Encoding.UTF8.GetBytes(json));
 
     // Adds the files that each node has, and returns the sections that each has.
-    private string Begin(string kind, string clientName)
+    private string Begin(string kind, params string[] clientNames)
     {
         folder.Add($"{Folder}/consul.token", ConsulFiles.TokenOf(Machine, kind, folder.Secrets));
         folder.AddAuthority(Folder, OfStores);
-        folder.AddCertificate($"{Folder}/{kind}-client", OfClients, clientName);
+        folder.AddCertificate($"{Folder}/{kind}-client", OfClients, clientNames);
         return $$"""
             "$schema": "{{FirstSetup.Schemas}}/{{kind}}.schema.json",
             "Node": { "Name": "{{Machine.Name}}", "HostName": "{{cluster.HostName}}", "Address": "{{Machine.Address}}" },
@@ -111,7 +122,7 @@ internal sealed class NodeFiles(ClusterFile cluster, MachineFolder folder)
     {
         var config = Parse($$"""
             {
-              {{Begin("proxy", ProxyName)}},
+              {{Begin("proxy", RoleNames)}},
               "Routing": { "LastGood": { "File": "/var/lib/mailproxy/routing.json" } },
               "Stores": {
                 "Login": "external",
@@ -130,10 +141,34 @@ internal sealed class NodeFiles(ClusterFile cluster, MachineFolder folder)
             config["Directory"] = Parse("""{ "Provider": "file", "File": { "Path": "users.json" } }""");
         }
 
-        AddPassword("admin.token");
         folder.AddAuthority(Folder, OfAdmin);
-        folder.AddCertificate($"{Folder}/admin", OfAdmin, Machine.Address);
+        if (!HasSeparateRights)
+        {
+            AddPassword(ClusterSecrets.SharedAdminToken);
+            folder.AddCertificate($"{Folder}/admin", OfAdmin, Machine.Address);
+            return config;
+        }
+
+        folder.Add($"{Folder}/admin.token", folder.Secrets.Password($"{Machine.Name}.admin.token"));
+        folder.AddCertificate($"{Folder}/admin", OfAdmin, [Machine.Address, .. RoleNames]);
+        OwnSettings.Merge(config, Parse($$"""
+            {
+              "Admin": { "TrustedOperators": [ "{{OperationsName}}" ] },
+              "Stores": { "Access": [ {{string.Join(", ", cluster.Machines.Select(FixedAccessOf).OfType<string>())}} ] }
+            }
+            """));
         return config;
+    }
+
+    private static string? FixedAccessOf(ClusterMachine server)
+    {
+        if (!server.Is(MachineRole.Dovecot) && !server.Is(MachineRole.Store))
+        {
+            return null;
+        }
+
+        var login = server.Is(MachineRole.Dovecot) ? "master" : "external";
+        return $$"""{ "Store": "{{server.Name}}", "Addresses": [ "{{server.Address}}" ], "Login": "{{login}}" }""";
     }
 
     private string AddAccess(ClusterMachine dovecot)
@@ -151,7 +186,10 @@ internal sealed class NodeFiles(ClusterFile cluster, MachineFolder folder)
     {
         var balancers = cluster.Balancers.Count == 0
             ? "" : $", \"ProxyHeader\": \"trusted\", \"TrustedPeers\": {CommandOutput.JsonLine(cluster.Balancers)}";
-        return $$"""{ "Protocol": "{{protocol}}", "Port": {{port}}, "Tls": "{{tls}}"{{balancers}} }""";
+
+        // This serves IPv4 too, but fails on a machine without IPv6.
+        var address = Machine.Addresses.Concat(cluster.Balancers).Any(PlainAddress.IsIpV6) ? ", \"Address\": \"::\"" : "";
+        return $$"""{ "Protocol": "{{protocol}}"{{address}}, "Port": {{port}}, "Tls": "{{tls}}"{{balancers}} }""";
     }
 
     private void AddPassword(string name) => folder.Add($"{Folder}/{name}", folder.Secrets.Password(name));

@@ -92,6 +92,18 @@ internal sealed class OutputFolder : IDisposable
         return _digests.Remove(name);
     }
 
+    /// <summary>Gives a file that is no longer used another name, if it exists.</summary>
+    public void Retire(string name, string newName)
+    {
+        if (Read(name) is { } content)
+        {
+            Replace(newName, content);
+            File.Delete(PathOf(name));
+        }
+
+        _digests.Remove(name);
+    }
+
     public void SaveRecord() => Write(Record, JsonSerializer.SerializeToUtf8Bytes(_digests));
 
     public void Dispose() => _lock.Dispose();

@@ -5,7 +5,7 @@ namespace MailProxy.Setup.Cluster;
 /// <summary>Brings the settings that the operator wrote into the cluster's file to a node, with the files that they name.</summary>
 internal sealed class OwnSettings(ClusterFile cluster, MachineFolder folder)
 {
-    /// <summary>Sections are merged. A value or a list replaces the other, but <c>Stores:Access</c> keeps the Dovecots' entries.</summary>
+    /// <summary>Sections are merged. A value or a list replaces the other, but the entries of <c>Stores:Access</c> are merged by store.</summary>
     public static void Merge(JsonObject config, IEnumerable<KeyValuePair<string, JsonNode?>> more)
     {
         foreach (var (name, value) in more.Where(setting => setting.Value is not null))
@@ -16,7 +16,7 @@ internal sealed class OwnSettings(ClusterFile cluster, MachineFolder folder)
                     Merge(section, further);
                     break;
                 case (JsonArray list, JsonArray further) when name.Equals("Access", StringComparison.OrdinalIgnoreCase):
-                    config[name] = new JsonArray([.. list.Concat(further).Select(entry => entry?.DeepClone())]);
+                    MergeByStore(list, further);
                     break;
                 default:
                     config[name] = value!.DeepClone();
@@ -51,6 +51,22 @@ internal sealed class OwnSettings(ClusterFile cluster, MachineFolder folder)
         finally
         {
             draft.Delete(recursive: true);
+        }
+    }
+
+    private static void MergeByStore(JsonArray entries, JsonArray further)
+    {
+        var earlier = entries.OfType<JsonObject>().ToList();
+        foreach (var entry in further)
+        {
+            if (entry is JsonObject settings && earlier.Find(known => JsonNode.DeepEquals(known["Store"], settings["Store"])) is { } same)
+            {
+                Merge(same, settings);
+            }
+            else
+            {
+                entries.Add(entry?.DeepClone());
+            }
         }
     }
 

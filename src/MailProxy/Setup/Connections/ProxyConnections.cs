@@ -83,6 +83,7 @@ internal sealed class ProxyConnections(ProxyConfig config, string file, TrialRep
             return;
         }
 
+        WarnOfUnfixed(router);
         var sample = new UserSample(router, report);
         if (users is not null)
         {
@@ -98,7 +99,21 @@ internal sealed class ProxyConnections(ProxyConfig config, string file, TrialRep
             else if (await trials.TryPortsAsync(store))
             {
                 await trials.TryLoginAsync(store, sample.At(store.Id));
+                await trials.TryMailAsync(sample.At(store.Id));
             }
+        }
+    }
+
+    // Without any fixed store, the notes of the configuration have said so.
+    private void WarnOfUnfixed(IRouter router)
+    {
+        var fixedIds = config.Stores.FixedStores().Select(store => store.Id).ToList();
+        var others = router.Stores.Select(store => store.Id).Except(fixedIds).Order(StringComparer.Ordinal).ToList();
+        if (config.Routing.Mode == RoutingMode.Consul && fixedIds.Count > 0 && others.Count > 0)
+        {
+            report.Warn(
+                $"a reference store's Consul token can get the users of {string.Join(", ", others)}",
+                "Give each its Addresses and Login in Stores:Access (docs/stores.md).");
         }
     }
 
@@ -135,11 +150,12 @@ internal sealed class ProxyConnections(ProxyConfig config, string file, TrialRep
             return;
         }
 
+        var advice = config.Admin.TrustedOperators.Count == 0
+            ? "All proxies need the same Admin:TokenFile, a certificate of the CA in Admin:Authorities, and an open Admin:Port."
+            : "All nodes need Admin:TrustedOperators, a certificate for servers and clients of the CA in Admin:Authorities, and an open Admin:Port.";
         foreach (var answer in await cluster.Proxies.AskAsync(null, ProxyRequests.Node.AskAsync, report.Stop))
         {
-            report.Add(
-                $"the admin API of {answer.Proxy.Node}", answer.Problem,
-                "All proxies need the same Admin:TokenFile, a certificate of the CA in Admin:Authorities, and an open Admin:Port.");
+            report.Add($"the admin API of {answer.Proxy.Node}", answer.Problem, advice);
         }
     }
 

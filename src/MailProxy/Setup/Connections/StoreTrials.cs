@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using MailProxy.ForeignStores;
 using MailProxy.ForeignStores.Clients;
+using MailProxy.ForeignStores.Targets;
 using MailProxy.Moves.Stores;
 using MailProxy.Routing.Health;
 using MailProxy.Transport.Portable;
@@ -67,6 +69,17 @@ internal sealed class StoreTrials : IDisposable
                 "At the store, name the CA of Stores:Tls:ClientCertificate in Tls:ClientAuthorities, and its name in Access:TrustedClients.",
                 async limit =>
                 {
+                    await _clients.AskAsync(store, client => client.TotalsAsync(limit));
+                    return null;
+                });
+        }
+
+        if (hasMoveApi && _config.Admin.ConsulTokenFile.Length > 0)
+        {
+            await _report.TryAsync(
+                $"store {store.Id}: it lets this node move users", "At the store, name Stores:Tls:ClientCertificate in Access:TrustedOperators.",
+                async limit =>
+                {
                     await _clients.AskAsync(store, client => client.ListUsersAsync("", 1, withSizes: false, limit));
                     return null;
                 });
@@ -86,7 +99,8 @@ internal sealed class StoreTrials : IDisposable
         {
             await _report.TryAsync(
                 $"{what} as {PrintableText.Of(user.Name)}",
-                "Compare the store's 'login' and the account in the section Stores with that server's configuration (docs/stores.md).",
+                "Compare the store's 'login' and the account in the section Stores with that server's configuration (docs/stores.md). "
+                + "Its log says if allow_real_nets lacks this node's address.",
                 async limit =>
                 {
                     var logins = ClusterConfiguration.LoginsOf(_config, CredentialFiles.Load(_config.Stores));
@@ -97,6 +111,34 @@ internal sealed class StoreTrials : IDisposable
         else if (!hasMoveApi || method != StoreLoginMethod.External)
         {
             _report.Skip(what, "no user was found whom it serves now. Name one by --login.");
+        }
+    }
+
+    /// <summary>Tries a recipient, and the path of a move.</summary>
+    /// <param name="user">Null if no user of this store is known, which the trial of the login has said.</param>
+    public async Task TryMailAsync(RoutedUser? user)
+    {
+        if (user is null)
+        {
+            return;
+        }
+
+        var (store, server) = (user.Server, user.Server.Candidates[0]);
+        var service = store.HasQueue ? StoreService.Smtp : StoreService.Lmtp;
+        var takesMail = _config.Listeners.Exists(listener => listener.Protocol is MailProtocol.Mx or MailProtocol.Lmtp or MailProtocol.Submission);
+
+        // Other names need SMTPUTF8, which few stores offer.
+        if (takesMail && server.For(service) is { } endpoint && Ascii.IsValid(user.Entry.Mailbox ?? user.Entry.Name))
+        {
+            var problem = await Peers.TryRecipientAsync(store, service, endpoint, user.Entry, _report.Stop);
+            _report.Add(
+                $"store {store.Id}: mail for {PrintableText.Of(user.Entry.Name)}", problem?.Text,
+                "Look into that server's log. If Dovecot's 20-lmtp.conf cuts the domain off by auth_username_format, delete that line.");
+        }
+
+        if (_config.Admin.DoveadmPasswordFile.Length > 0 && server.Upkeep is { Doveadm: { } port, Dsync: not null })
+        {
+            await TryDsyncAsync(store, server, DoveadmOf(store, server, port), user);
         }
     }
 
@@ -115,8 +157,7 @@ internal sealed class StoreTrials : IDisposable
         if (server.Upkeep.Doveadm is { } port)
         {
             var address = new UriBuilder(Uri.UriSchemeHttps, server.Address, port).Uri;
-            var password = PasswordFile.Read(_config.Admin.DoveadmPasswordFile);
-            var doveadm = new Doveadm(_clients.ForDoveadm(store.Id, address), store.Id, password, new(), TimeProvider.System);
+            var doveadm = DoveadmOf(store, server, port);
             await _report.TryAsync(
                 $"store {store.Id}: doveadm at {address.Authority}", "Give that Dovecot the lines 'For moves' of docs/dovecot.md.",
                 async limit =>
@@ -125,6 +166,31 @@ internal sealed class StoreTrials : IDisposable
                     return null;
                 });
         }
+    }
+
+    // The Dovecot calls its own port, because dsync makes a mailbox at a server where the user does not live.
+    private async Task TryDsyncAsync(StoreNode store, StoreCandidate server, Doveadm doveadm, RoutedUser user)
+    {
+        var what = $"store {store.Id}: the path of a move";
+        if (ForeignStoreAccess.HasWildcard(user.Name))
+        {
+            _report.Skip(what, "doveadm takes * and ? for wildcards. Name another user by --login.");
+            return;
+        }
+
+        await _report.TryAsync(what, "Give that Dovecot the lines 'For moves' of docs/dovecot.md.", async limit =>
+        {
+            var from = await CopySource.FindAsync(server, null, doveadm, doveadm, limit);
+            var problem = await CopyPath.FindProblemAsync(doveadm, user.Name, from, TimeProvider.System, limit);
+            return problem is null ? null : $"it does not reach itself ({problem}) by {from.Advice}";
+        });
+    }
+
+    private Doveadm DoveadmOf(StoreNode store, StoreCandidate server, int port)
+    {
+        var address = new UriBuilder(Uri.UriSchemeHttps, server.Address, port).Uri;
+        var password = PasswordFile.Read(_config.Admin.DoveadmPasswordFile);
+        return new(_clients.ForDoveadm(store.Id, address), store.Id, password, new(), TimeProvider.System);
     }
 
     private void Note(StoreNode store, string service, EndpointHealth endpoint, ProbeProblem? problem) =>

@@ -40,7 +40,7 @@ internal sealed class UserSample(IRouter router, TrialReport report)
             }
             else if (route is { Outcome: RouteOutcome.Routed, Store: { } server })
             {
-                _users.TryAdd(server.Id, new(user.Login?.Name ?? user.Name, server));
+                _users.TryAdd(server.Id, new(user, server));
             }
         }
 
@@ -52,6 +52,9 @@ internal sealed class UserSample(IRouter router, TrialReport report)
     }
 }
 
-/// <param name="Name">The user's name at the store.</param>
 /// <param name="Server">The store, with only those servers that may open this user's mail.</param>
-internal sealed record RoutedUser(string Name, StoreNode Server);
+internal sealed record RoutedUser(DirectoryUser Entry, StoreNode Server)
+{
+    /// <summary>The user's name at the store.</summary>
+    public string Name => Entry.Login?.Name ?? Entry.Name;
+}

@@ -38,7 +38,7 @@ internal static class RegistrationRules
                 return $"{server.Address} is registered already, for the store {known.Id}. A server must have only one name.";
             }
 
-            if (known.Id == server.Id && earlier is null && JoinRefusal(server, store, known) is { } refusal)
+            if (known.Id == server.Id && earlier is null && JoinRefusal(server, store, known, other.Node.Node) is { } refusal)
             {
                 return refusal;
             }
@@ -53,12 +53,13 @@ internal static class RegistrationRules
         return null;
     }
 
-    private static string? JoinRefusal(NewServer server, StoreNode store, StoreNode known)
+    private static string? JoinRefusal(NewServer server, StoreNode store, StoreNode known, string knownNode)
     {
         if (!server.Meta.ContainsKey("spread"))
         {
             return $"{server.Id} has a server already, {known.Address}. A second one gets some of its users, who find no mail there "
-                + "unless both have the same mailboxes. If they have, add spread=one (docs/shared-storage.md). Otherwise choose another id.";
+                + "unless both have the same mailboxes. If they have, add spread=one (docs/shared-storage.md). Otherwise choose another id. "
+                + $"If it is the same server at a new address, add: --replace --server {MoveApi.ShellWord.Of(knownNode)}";
         }
 
         var isAlike = known.Tls == store.Tls && known.Login == store.Login && known.ProxyHeader == store.ProxyHeader;

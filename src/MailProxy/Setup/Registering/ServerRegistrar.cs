@@ -45,6 +45,11 @@ internal sealed class ServerRegistrar : IDisposable
         }
 
         var store = server.ToStore();
+        if (FixedOf(server, config.Stores)?.ProblemOf(store.Address, store.Tls, store.Login) is { } problem)
+        {
+            throw new OperationException($"Nothing was registered, because {problem}. Change that on all nodes first (docs/stores.md).");
+        }
+
         using var trials = new StoreTrials(config, _cluster.File.Path, new(_output, stop));
         if (store.Ports.Count == 0 || !await trials.TryPortsAsync(store))
         {
@@ -101,11 +106,17 @@ internal sealed class ServerRegistrar : IDisposable
         _agent?.Dispose();
     }
 
+    private static FixedStore? FixedOf(NewServer server, StoresOptions stores) => stores.FixedStores().FirstOrDefault(store => store.Id == server.Id);
+
     // A proxy that logs in at reference stores by its certificate has an account only for other servers.
     private static NewServer WithLogin(NewServer server, StoresOptions stores)
     {
         var meta = server.Meta.ToDictionary();
-        if (stores.Login == StoreLoginMethod.External && CredentialFiles.MasterAccount(stores, server.Id) is not null)
+        if (FixedOf(server, stores)?.Login is { } method)
+        {
+            meta.TryAdd("login", method);
+        }
+        else if (stores.Login == StoreLoginMethod.External && CredentialFiles.MasterAccount(stores, server.Id) is not null)
         {
             meta.TryAdd("login", "master");
         }
