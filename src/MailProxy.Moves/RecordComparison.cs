@@ -100,8 +100,13 @@ internal static class RecordComparison
         var pin = await context.Moves.PinAsync(move.User, stop);
         if (pin?.Move == move.Id)
         {
-            var fits = move.Step != MoveStep.Finishing && pin.Store == move.From && pin.Moving == move.To;
-            return fits ? null : $"the user's pin has an unfinished move from {pin.Store} to {pin.Moving}";
+            if (move.Step == MoveStep.Finishing || pin.Store != move.From || pin.Moving != move.To)
+            {
+                return $"the user's pin has an unfinished move from {pin.Store} to {pin.Moving}";
+            }
+
+            var lacksHold = !move.Undo && MoveMachine.IsHeld(move.Step) && pin.State != PinState.Held;
+            return lacksHold ? "the user is not on hold" : null;
         }
 
         // An earlier step stops at a changed pin, and undoing leaves it alone. The last steps overwrite it, so they need the stores' word.

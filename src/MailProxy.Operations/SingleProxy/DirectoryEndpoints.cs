@@ -79,7 +79,7 @@ internal sealed class DirectoryEndpoints(WatchedNode node, ILogger logger)
             return new(new Dictionary<string, string>(), [], []);
         }
 
-        if (query.AreDisputed)
+        if (query.AreDisputed && context.Role() == AdminRole.Operator)
         {
             _disputed = [.. names.Take(MostDisputed)];
         }

@@ -75,7 +75,7 @@ internal static class CertificateReview
         _ => null,
     };
 
-    private static List<X509Certificate2> Read(string file)
+    internal static List<X509Certificate2> Read(string file)
     {
         try
         {

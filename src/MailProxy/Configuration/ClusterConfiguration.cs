@@ -58,7 +58,7 @@ internal static class ClusterConfiguration
             return new(token, authorities, certificate, patience);
         }
 
-        certificate ??= admin.Certificate is { } ofNode ? PemFiles.LoadWithKey(ofNode, admin.Key ?? ofNode) : null;
+        certificate = admin.Certificate is { } ofNode ? PemFiles.LoadWithKey(ofNode, admin.Key ?? ofNode) : certificate;
         return new(token, authorities, certificate, patience) { GetsToken = node => node == own };
     }
 

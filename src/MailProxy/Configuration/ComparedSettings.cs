@@ -46,7 +46,7 @@ internal static class ComparedSettings
         return true;
     }
 
-    private static IEnumerable<(string Name, string Text)> ValuesOf(object? value, string path)
+    internal static IEnumerable<(string Name, string Text)> ValuesOf(object? value, string path)
     {
         if (value is not null && SettingNames.IsSection(value.GetType()))
         {
@@ -58,11 +58,15 @@ internal static class ComparedSettings
 
         if (value is IEnumerable list and not string)
         {
-            return [(path, string.Join('\n', list.Cast<object?>().SelectMany(element => ValuesOf(element, path))))];
+            var values = list.Cast<object?>().SelectMany(element => ValuesOf(element, path));
+            return [(path, string.Join('\n', values.Where(one => !IsUnsetAddition(one))))];
         }
 
         return [(path, Convert.ToString(value, CultureInfo.InvariantCulture) ?? "")];
     }
+
+    // A list has one digest, which must stay that of a node of 1.1.0 with the same file.
+    private static bool IsUnsetAddition((string Name, string Text) value) => value is ("Stores:Access:Addresses" or "Stores:Access:Login", "");
 
     // A section such as Directory:File, and a switch or limit such as Limits:SessionsPerUser, only have a similar name.
     private static bool IsOwn(PropertyInfo property, string path) =>

@@ -8,7 +8,7 @@ internal static class ConfigurationReview
 {
     /// <summary>Returns the problems of a proxy's configuration, one sentence each. Contacts no server.</summary>
     public static IEnumerable<string> Find(ProxyConfig config) => CertificateReview.Find(config, DateTimeOffset.UtcNow).Concat(HomeReview.Find(config))
-        .Concat(DomainReview.Find(config))
+        .Concat(DomainReview.Find(config)).Concat(PeerReview.Find(config))
         .Concat(config.Tls.FindFolderProblems().Select(problem => $"Tls:Folder: {problem}"))
         .Concat((config.Transport == TransportKind.Portable || config.Http.Tls) && config.Tls.HasOnlyDheCiphers()
             ? ["Tls:Ciphers: HTTPS and the portable transport have no DHE, so they refuse all clients with TLS 1.2. Add ECDHE ciphers."] : []);
@@ -17,9 +17,9 @@ internal static class ConfigurationReview
     public static IEnumerable<string> Find(StoreConfig config)
     {
         var address = config.Node.ReachableAddress;
+        var found = CertificateReview.Find(config, DateTimeOffset.UtcNow).Concat(PeerReview.Find(config));
         return config.Listeners.Exists(listener => listener.Tls != ListenerTlsMode.None) && !CertificateReview.IsValidFor(config.Tls.Certificate!, address)
-            ? CertificateReview.Find(config, DateTimeOffset.UtcNow)
-                .Append($"Tls:Certificate: the certificate is not valid for '{address}', the address at which proxies connect (Node:Address, else Node:HostName), so they refuse it.")
-            : CertificateReview.Find(config, DateTimeOffset.UtcNow);
+            ? found.Append($"Tls:Certificate: the certificate is not valid for '{address}', the address at which proxies connect (Node:Address, else Node:HostName), so they refuse it.")
+            : found;
     }
 }

@@ -88,6 +88,19 @@ public sealed class StaleRecordTests
     }
 
     [Fact]
+    public async Task A_forged_record_cannot_skip_the_hold()
+    {
+        await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
+        await StopAtAsync(rig, "copying");
+        var (key, text) = Assert.Single(await rig.ExportAsync("moves"));
+        var record = System.Text.Json.Nodes.JsonNode.Parse(text)!;
+        (record["step"], record["via"]) = ("activating", "true");
+        await rig.PutAsync(key, record.ToJsonString());
+
+        Assert.Contains("but the user is not on hold", await rig.FailAsync(Resume with { Via = "true" }));
+    }
+
+    [Fact]
     public async Task After_the_new_store_has_lost_its_disk_the_named_commands_bring_the_mail_back()
     {
         await using var rig = await StartAsync(Kind.Reference, Kind.Reference);

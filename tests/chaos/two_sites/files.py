@@ -43,7 +43,7 @@ def consul_settings(host: Host, address: str) -> dict[str, Any]:
     common = {"node_name": host.name, "bind_addr": address, "data_dir": "consul", "disable_update_check": True, **ACLS}
     if host.role in ("control", "witness"):
         return {**common, **of_page, "client_addr": "0.0.0.0"}
-    return {**common, **dict(list(of_page.items())[:2])}
+    return {**common, **dict(list(of_page.items())[:4])}
 
 
 def proxy_settings(host: Host, folder: Path, has_fence: bool) -> dict[str, Any]:

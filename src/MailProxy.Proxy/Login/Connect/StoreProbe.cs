@@ -3,7 +3,7 @@ using MailProxy.Transport;
 
 namespace MailProxy.Proxy.Login.Connect;
 
-/// <summary>Tests a store's address. The test connects, reads the greeting and starts TLS, as a login does. It names no user, unless it has a Recipient.</summary>
+/// <summary>Tests a store's address. The test connects, reads the greeting and starts TLS, as a login does. It logs no user in.</summary>
 /// <param name="stores">Has the source addresses. Null for relays.</param>
 internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls, string hostName, StoreLegOptions? stores = null) : IStoreProbe
 {
@@ -175,7 +175,9 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         {
             await wire.SendAsync($"{command}\r\n", cancellationToken);
             var reply = (await SmtpStoreOpening.ReadAsync(wire, cancellationToken)).Value?.Reply;
-            if (reply is not { Code: >= 200 and < 300 })
+
+            // A full mailbox (RFC 5321 4.2.2) shows that the store knows the user.
+            if (reply is not { Code: (>= 200 and < 300) or 452 or 552 })
             {
                 return $"{command} gets {(reply is null ? "no valid answer" : $"{reply.Code} {string.Join(' ', reply.Lines)}")}";
             }

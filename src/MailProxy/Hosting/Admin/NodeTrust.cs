@@ -35,9 +35,11 @@ internal sealed class NodeTrust(ILogger logger, TimeProvider time) : IDisposable
             return null;
         }
 
-        var isOperator = CertificateNames.DnsNamesOf(verified).Intersect(operators, StringComparer.OrdinalIgnoreCase).Any();
-        return isOperator ? AdminRole.Operator : AdminRole.Reader;
+        return IsNamed(verified, operators) ? AdminRole.Operator : AdminRole.Reader;
     }
+
+    public static bool IsNamed(X509Certificate2 certificate, IEnumerable<string> names) =>
+        CertificateNames.DnsNamesOf(certificate).Intersect(names, StringComparer.OrdinalIgnoreCase).Any();
 
     /// <summary>Makes the handshake name the CAs (RFC 8446 4.2.4), so that a browser does not ask its user to choose a certificate.</summary>
     public SslStreamCertificateContext NamingAuthorities(SslStreamCertificateContext own, X509Certificate2Collection authorities)

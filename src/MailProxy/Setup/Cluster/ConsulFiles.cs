@@ -105,6 +105,12 @@ internal static class ConsulFiles
         {
             config["server"] = true;
             config["bootstrap_expect"] = servers.Count;
+            if (servers.Count >= 3)
+            {
+                // Otherwise Consul removes a lost server from its voters, and that one cannot restore the quorum after a second loss.
+                config["autopilot"] = new System.Text.Json.Nodes.JsonObject { ["min_quorum"] = servers.Count };
+            }
+
             config["addresses"] = new System.Text.Json.Nodes.JsonObject { ["https"] = machine.Address };
             config["ports"]!["https"] = HttpsPort;
             config["acl"]!["tokens"]!["master"] = secrets.Token(ClusterSecrets.ManagementToken);
