@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Runtime.InteropServices;
 
@@ -10,6 +9,9 @@ internal sealed class CollectedInstrument
     // The maximum number of values that one metric exports. The limit protects the memory of Prometheus and of this process. It is enough for 3,000 stores with
     // three values each.
     private const int MostValues = 10_000;
+
+    // A power of two. A metric with MostValues has 20 series in each row.
+    private const int Rows = 512;
 
     private static readonly double[] Seconds = [.. TimeBuckets.Seconds];
 
@@ -23,8 +25,8 @@ internal sealed class CollectedInstrument
     private readonly List<CollectedSeries> _series = [];
 
     // Finds a series by the hash code of its tag values. Look-ups must be fast: every login updates metrics, and a cluster with many stores has thousands of
-    // series.
-    private readonly ConcurrentDictionary<int, CollectedSeries[]> _byHash = new();
+    // series. An entry never changes, so readers need no lock.
+    private readonly Entry?[] _byHash = new Entry?[Rows];
 
     public CollectedInstrument(Instrument instrument)
     {
@@ -76,7 +78,7 @@ internal sealed class CollectedInstrument
             lock (_gate)
             {
                 _series.Clear();
-                _byHash.Clear();
+                Array.Clear(_byHash);
             }
         }
     }
@@ -105,7 +107,7 @@ internal sealed class CollectedInstrument
         var octets = MemoryMarshal.AsBytes(text.AsSpan());
         if (octets.Length < sizeof(long))
         {
-            return text.Length == 0 ? 0 : (text[0] << 16) + (text[text.Length / 2] << 8) + text[^1];
+            return text.Length == 0 ? 0 : (((text[0] * 31) + text[text.Length / 2]) * 31) + text[^1];
         }
 
         var end = MemoryMarshal.Read<ulong>(octets[^sizeof(long)..]);
@@ -114,16 +116,11 @@ internal sealed class CollectedInstrument
 
     private CollectedSeries? Find(int hash, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
-        if (!_byHash.TryGetValue(hash, out var candidates))
+        for (var entry = _byHash[hash & (Rows - 1)]; entry is not null; entry = entry.Next)
         {
-            return null;
-        }
-
-        foreach (var series in candidates)
-        {
-            if (series.Has(tags))
+            if (entry.Hash == hash && entry.Series.Has(tags))
             {
-                return series;
+                return entry.Series;
             }
         }
 
@@ -147,10 +144,13 @@ internal sealed class CollectedInstrument
 
             var added = new CollectedSeries(tags.ToArray(), Kind == MetricKind.Histogram ? Seconds : null);
             _series.Add(added);
-            _byHash[hash] = [.. _byHash.GetValueOrDefault(hash, []), added];
+            var row = hash & (Rows - 1);
+            Volatile.Write(ref _byHash[row], new(hash, added, _byHash[row]));
             return added;
         }
     }
+
+    private sealed record Entry(int Hash, CollectedSeries Series, Entry? Next);
 }
 
 internal enum MetricKind

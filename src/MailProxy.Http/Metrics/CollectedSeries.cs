@@ -12,14 +12,16 @@ internal sealed class CollectedSeries(KeyValuePair<string, object?>[] tags, doub
 
     public bool Has(ReadOnlySpan<KeyValuePair<string, object?>> other)
     {
-        if (other.Length != tags.Length)
+        // A local array lets the compiler leave out the checks of the index.
+        var own = tags;
+        if (other.Length != own.Length)
         {
             return false;
         }
 
-        for (var i = 0; i < tags.Length; i++)
+        for (var i = 0; i < own.Length; i++)
         {
-            if (!Equals(other[i].Value, tags[i].Value) || other[i].Key != tags[i].Key)
+            if (!Equals(other[i].Value, own[i].Value) || other[i].Key != own[i].Key)
             {
                 return false;
             }

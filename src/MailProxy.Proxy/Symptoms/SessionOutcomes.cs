@@ -12,7 +12,7 @@ internal static class SessionOutcomes
     public static void LoggedIn(this SymptomWatch watch, SessionContext session, string name)
     {
         session.HasTriedLogin = true;
-        watch.Succeeded(LoginOf(session, name.Length > 0 ? name : session.User) with { Store = session.Route?.StoreId });
+        watch.Succeeded(LoginOf(session, name.Length > 0 ? name : session.User, session.Route?.StoreId));
     }
 
     public static void LoginFailed(this SymptomWatch watch, SessionContext session, string name, FailureReport report)
@@ -20,7 +20,7 @@ internal static class SessionOutcomes
         session.HasTriedLogin = true;
         if (report.Cause != FailureCause.Locked)
         {
-            var login = LoginOf(session, name.Length > 0 ? name : null) with { Store = report.Store };
+            var login = LoginOf(session, name.Length > 0 ? name : null, report.Store);
             watch.Failed(login, OutcomeCodes.Of(report.Failure), report.Detail);
         }
     }
@@ -40,7 +40,7 @@ internal static class SessionOutcomes
         var awaitsLogin = session is { User: not null, Phase: >= SessionPhase.Routing and <= SessionPhase.StoreLogin };
         if (awaitsLogin && session.Failure is not (ProxyFailure.Draining or ProxyFailure.EndedByOperator))
         {
-            var login = LoginOf(session, session.LoginName ?? session.User) with { Store = session.Route?.StoreId };
+            var login = LoginOf(session, session.LoginName ?? session.User, session.Route?.StoreId);
             var waitedFor = session.Phase == SessionPhase.Routing ? OutcomeCodes.Of(ProxyFailure.UserHeld) : OutcomeCodes.CommandUnanswered;
             watch.Failed(login, waitedFor, $"{session.User} gave up while {session.Phase}");
             return;
@@ -115,8 +115,8 @@ internal static class SessionOutcomes
         };
     }
 
-    private static Attempt LoginOf(SessionContext session, string? name) =>
-        new(AttemptKind.Login, session.Listener.Name, session.Client) { Name = name };
+    private static Attempt LoginOf(SessionContext session, string? name, string? store) =>
+        new(AttemptKind.Login, session.Listener.Name, session.Client) { Name = name, Store = store };
 
     private static Attempt ConnectionOf(ListenerOptions listener, EndPoint? client) =>
         new(listener.Protocol is MailProtocol.Mx or MailProtocol.Lmtp ? AttemptKind.IncomingMail : AttemptKind.Login, listener.Name, client);

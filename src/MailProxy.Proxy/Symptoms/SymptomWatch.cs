@@ -22,14 +22,7 @@ public sealed class SymptomWatch(TimeProvider time)
     {
         var listener = ListenerOf(attempt);
         var keys = KeysOf(attempt, listener);
-
-        // Many clients never say goodbye.
-        var ofGoodbye = KnownClients.KeyOf(keys.Client, 0);
-        if (attempt.HasGoodbye == true)
-        {
-            _known.Add(ofGoodbye, keys.User);
-        }
-        else if (attempt.HasGoodbye == false && _known.UsersOf(ofGoodbye) != 0)
+        if (attempt.HasGoodbye is { } hasGoodbye && !IsUsualEnd(hasGoodbye, keys.Client, keys.User))
         {
             Failed(attempt, OutcomeCodes.SessionDropped, $"{attempt.Name} has not logged out");
             return;
@@ -135,6 +128,19 @@ public sealed class SymptomWatch(TimeProvider time)
         }
 
         return new(attempt.Name is { } name ? UserSet.BitOf(KnownClients.HashOf(name)) : unnamed, recipients);
+    }
+
+    // Many clients never say goodbye, so only one that has done so must go on doing it.
+    private bool IsUsualEnd(bool hasGoodbye, ulong client, uint user)
+    {
+        var key = KnownClients.KeyOf(client, 0);
+        if (!hasGoodbye)
+        {
+            return _known.UsersOf(key) == 0;
+        }
+
+        _known.Add(key, user);
+        return true;
     }
 
     private WatchedSubject ListenerOf(in Attempt attempt) => _listeners.Of(attempt.Listener)!;
