@@ -152,11 +152,14 @@ public sealed class CopyTests
         Assert.Equal(seconds, ((MemoryDovecot)rig.New).StalledSeconds);
     }
 
-    [Fact]
-    public async Task Waiting_for_the_lock_of_an_earlier_backup_uses_up_no_attempts()
+    [Theory]
+    [InlineData("Couldn't lock /home/alice/.dovecot-sync.lock")]
+    [InlineData("Failed to lock mailbox Work for dsyncing: file_create_locked(/home/alice/Maildir/.Work/.dovecot-box-sync.lock) failed")]
+    public async Task Waiting_for_the_lock_of_an_earlier_backup_uses_up_no_attempts(string error)
     {
         await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
         ((MemoryDovecot)rig.New).LockedBackups = 10;
+        ((MemoryDovecot)rig.New).LockError = error;
 
         Assert.Contains("Waiting until an earlier copy", await rig.DoAsync(Move));
 

@@ -26,6 +26,9 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
+    // dsync locks the user at only one of its two servers, and each folder at both. So a replicator may hold either lock.
+    private static readonly string[] SyncLocks = [".dovecot-sync.lock", ".dovecot-box-sync.lock"];
+
     /// <inheritdoc cref="StoreFacts.Roots"/>
     public MailRoot? LastRoot => facts.Roots.GetValueOrDefault(http.BaseAddress!);
 
@@ -111,7 +114,7 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
         }
 
         // Dovecot's exit code for a lock is that of every temporary failure. Only its log names the lock's file.
-        var isLocked = ours.Exists(text => text.Contains(".dovecot-sync.lock", StringComparison.Ordinal));
+        var isLocked = ours.Exists(text => SyncLocks.Any(file => text.Contains(file, StringComparison.Ordinal)));
         return new($": {PrintableText.Of(string.Join("; ", ours))}", isLocked);
     }
 
@@ -195,7 +198,7 @@ internal enum DovecotVersion
 internal sealed record DoveadmAnswer(JsonNode? Rows, int Exit);
 
 /// <param name="Text">For the operator, after a colon. Empty if nothing was logged.</param>
-/// <param name="IsLocked">True if another <c>backup</c> of the user was running.</param>
+/// <param name="IsLocked">True if another <c>backup</c> or <c>sync</c> of the user was running.</param>
 internal sealed record LoggedError(string Text, bool IsLocked)
 {
     public static LoggedError None { get; } = new("", IsLocked: false);

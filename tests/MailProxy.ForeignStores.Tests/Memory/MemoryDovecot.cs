@@ -75,6 +75,9 @@ internal sealed class MemoryDovecot : MemoryStore
     /// <summary>This many of the next backups find the user locked by another.</summary>
     public int LockedBackups { get; set; }
 
+    /// <summary>What such a backup logs.</summary>
+    public string LockError { get; set; } = "";
+
     /// <summary>So many further backups stall until their timeout.</summary>
     public int StallingBackups { get; set; }
 
@@ -174,7 +177,7 @@ internal sealed class MemoryDovecot : MemoryStore
         if (LockedBackups > 0 && given.ContainsKey("lockTimeout"))
         {
             LockedBackups--;
-            return Fail(user, DovecotBackup.TemporaryFailure, $"Couldn't lock /home/{user}/.dovecot-sync.lock");
+            return Fail(user, DovecotBackup.TemporaryFailure, LockError);
         }
 
         if (StallingBackups > 0 && given.ContainsKey("lockTimeout"))
