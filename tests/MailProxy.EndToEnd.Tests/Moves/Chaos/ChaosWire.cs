@@ -15,6 +15,7 @@ internal sealed class ChaosWire : IAsyncDisposable
     private readonly byte[] _buffer = new byte[16_384];
     private int _from;
     private int _to;
+    private string _lastSaid = "";
 
     private ChaosWire(Socket socket) => _socket = socket;
 
@@ -37,6 +38,7 @@ internal sealed class ChaosWire : IAsyncDisposable
     /// <summary>Sends octets as they are.</summary>
     public async Task SayAsync(string text)
     {
+        _lastSaid = text;
         try
         {
             var octets = Encoding.Latin1.GetBytes(text);
@@ -53,7 +55,7 @@ internal sealed class ChaosWire : IAsyncDisposable
 
     /// <summary>Reads a line, and returns it without its CRLF.</summary>
     /// <exception cref="ChaosCutException">The connection has ended.</exception>
-    /// <exception cref="ChaosCorruptException">The line has a bare CR or LF, or is too long.</exception>
+    /// <exception cref="ChaosCorruptException">The line has a bare CR or LF, is too long, or does not come.</exception>
     public async Task<string> LineAsync()
     {
         var line = new StringBuilder();
@@ -130,6 +132,10 @@ internal sealed class ChaosWire : IAsyncDisposable
         {
             _to = 0;
             throw new ChaosCutException(isTorn, true, text);
+        }
+        catch (TimeoutException)
+        {
+            throw new ChaosCorruptException($"no answer within {Patience} to '{_lastSaid.Split('\r')[0]}'");
         }
 
         if (_to == 0)

@@ -19,9 +19,14 @@ internal sealed class Deliveries(IChaosProxies cluster, IReadOnlyList<ChaosUser>
         {
             ChaosUser[] to = dice.Percent(20) ? [dice.Of(users), dice.Of(users)] : [dice.Of(users)];
             var id = string.Create(CultureInfo.InvariantCulture, $"mx-{number}-{++_sent}");
+            var proxy = dice.Next(ChaosCluster.Size);
             try
             {
-                await SendAsync(id, [.. to.Distinct()], dice.Next(ChaosCluster.Size));
+                await SendAsync(id, [.. to.Distinct()], proxy);
+            }
+            catch (ChaosCorruptException corrupt)
+            {
+                journal.Violate(to[0].Name, $"{id} by proxy-{proxy + 1}: {corrupt.Message}");
             }
             catch (ChaosCutException)
             {

@@ -15,6 +15,7 @@ internal static partial class ServerChaosRunner
         var dice = new ChaosDice(seed);
         await using var cluster = new ServerCluster(journal);
         await cluster.StartAsync(size.Users);
+        await using var locks = new StaleLocks(cluster.Servers[0].Options.Mail, TimeSpan.FromMilliseconds(size.Longest + 20_000), journal);
         var users = Enumerable.Range(0, size.Users).Select(number => new ChaosUser(number, journal)).ToList();
         journal.Note("", "the cluster serves");
         var samples = await ServeAsync(size, cluster, users, dice, journal);
