@@ -42,8 +42,8 @@ internal sealed class StoreTrials : IDisposable
                 Note(store, service.ToString().ToLowerInvariant(), server.For(service)!, problem);
             }
 
-            // The reference store has no rules about clients' addresses.
-            if (_config.Stores.TellClientAddress && StoreKinds.Of(store) != Moves.Stores.StoreKind.Reference)
+            // The reference store has no rules about clients' addresses, and an operations node has no clients.
+            if (_config.Stores.TellClientAddress && _config.Listeners.Count > 0 && StoreKinds.Of(store) != Moves.Stores.StoreKind.Reference)
             {
                 HiddenClientsWarning.Print(_report, store, server, hidden);
             }
