@@ -42,6 +42,7 @@ jobs:
           # Version 1.1.0.
           - deployment/mixed-versions 621d944f
           - deployment/new-cluster "$(deploy/deb/build --program TestResults/program)"
+          - deployment/seeded-clusters "$(deploy/deb/build --program TestResults/program)" --tasks
     steps:
       - uses: actions/checkout@v4
         with:

@@ -8,14 +8,22 @@ from pathlib import Path
 
 from . import namespaces
 from .checks import Fault, require
-from .networks import Bridge
+from .networks import Bridge, adding, with_prefix
 from .paths import ROOT
+from .processes import shell
 
 
 @dataclass(frozen=True)
 class Machine:
     name: str
     way: list[str]
+    network: list[str]  # The way into its network alone, for the host's programs.
+
+    def add_address(self, address: str) -> None:
+        shell(adding(address, "eth0"), *self.network)
+
+    def remove_address(self, address: str) -> None:
+        shell(f"ip address delete {with_prefix(address)} dev eth0", *self.network)
 
     def attempt(self, script: str, given: str = "") -> subprocess.CompletedProcess[str]:
         """Runs a script in root's home, with this input. Its errors are part of its output."""
@@ -41,4 +49,4 @@ def booted(folder: Path, system: Path, bridge: Bridge, address: str, *options: s
             raise Fault(f"{folder.name} did not boot: {said}")
         init = int(found[1])
         bridge.connect(process.pid, init, address)
-        yield Machine(folder.name, namespaces.enter(process.pid, init, "--all", "--net"))
+        yield Machine(folder.name, namespaces.enter(process.pid, init, "--all", "--net"), namespaces.enter(process.pid, init, "--net"))

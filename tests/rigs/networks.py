@@ -27,15 +27,24 @@ class Network:
         self._holder.communicate()
 
 
+def with_prefix(address: str) -> str:
+    return f"{address}/{64 if ':' in address else 24}"
+
+
+def adding(address: str, device: str) -> str:
+    """Returns the command that adds an address. Duplicate address detection would keep an IPv6 address unusable for a second."""
+    return f"ip address add {with_prefix(address)} dev {device}{' nodad' if ':' in address else ''}"
+
+
 class Bridge:
-    """Gives the script these addresses, in one /24 with all that is connected."""
+    """Gives the script these addresses, in one /24 or /64 with all that is connected."""
 
     def __init__(self, *addresses: str) -> None:
         namespaces.require_own("--net")
         # Without a hardware address of its own, a bridge takes one of its ports', which changes when ports come and go.
         shell("ip link add name site address 02:00:00:00:00:01 up type bridge")
         for address in addresses:
-            shell(f"ip address add {address}/24 dev site")
+            shell(adding(address, "site"))
 
     def connect(self, owner: int, process: int, address: str) -> None:
         """Gives the network of a process an eth0. The process is `owner` or descends from it."""
@@ -43,7 +52,7 @@ class Bridge:
         # The guard must accept the process before `ip` puts a link into its network.
         shell("true", *way)
         shell(f"ip link add name port{process} master site up type veth peer name eth0 netns {process}")
-        shell(f"ip address add {address}/24 dev eth0; ip link set eth0 up", *way)
+        shell(f"{adding(address, 'eth0')}; ip link set eth0 up", *way)
 
     def plug(self, process: int, is_in: bool) -> None:
         """While the plug is out, all packets to and from that network vanish."""

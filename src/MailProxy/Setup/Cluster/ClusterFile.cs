@@ -99,7 +99,7 @@ internal sealed class ClusterFile
         if (Machines.Where(machine => machine.HasAgent).DistinctBy(machine => machine.IsIpV6).ToList() is [var first, var second])
         {
             yield return $"Machines: the Consul agents of {first.Name} and {second.Name} would not reach each other. "
-                + "Give all machines an IPv4 Address, or all an IPv6 Address. Only Dovecots may differ.";
+                + "Give all machines an IPv4 Address, or all an IPv6 Address. Only Dovecots without the role consul may differ.";
         }
 
         foreach (var role in new[] { MachineRole.Consul, MachineRole.Operations, MachineRole.Proxy }.Where(role => With(role).Count == 0))

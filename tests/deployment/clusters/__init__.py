@@ -1,0 +1,1 @@
+"""The parts of new-cluster and seeded-clusters."""
