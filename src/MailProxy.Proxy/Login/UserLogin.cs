@@ -374,7 +374,7 @@ internal sealed class UserLogin(
 
         return answer.Failure == ProxyFailure.StoreReferred && _referrals < ReferralLimit && session.TimeToLive - _referrals > 1 && !HasMoved()
             ? FollowReferral(answer)
-            : Fail(answer.Report!);
+            : await FailUnlessRestartingAsync(answer.Report!);
     }
 
     /// <summary>Closes what an interrupted login has left open. After a successful login, the connection to the store stays open.</summary>
@@ -457,7 +457,7 @@ internal sealed class UserLogin(
     {
         if (session.Route!.Store!.Server is null || HasMoved())
         {
-            return Fail(report);
+            return await FailUnlessRestartingAsync(report);
         }
 
         _serverFailedAt ??= services.Time.GetTimestamp();
@@ -474,6 +474,28 @@ internal sealed class UserLogin(
         deadline.EndPhase();
         await services.Routing.WaitForServerAsync(User.Name, session.DirectoryHome, session.Route!, deadline.Token);
         await session.Connection.ReturnHomeAsync();
+        _referrals = 0;
+        return LoginResult.UserMoved;
+    }
+
+    private async ValueTask<LoginStep> FailUnlessRestartingAsync(FailureReport report)
+    {
+        var store = session.Route!.Store!;
+        if (!RestartWait.MayExplain(store, report, services) || HasMoved())
+        {
+            return Fail(report);
+        }
+
+        _addresses?.EndTurn();
+        deadline.EndPhase();
+        var isRestarting = await RestartWait.PauseAsync(store, services, deadline.Token);
+        await session.Connection.ReturnHomeAsync();
+        if (!isRestarting)
+        {
+            return Fail(report);
+        }
+
+        EndStoreLogin();
         _referrals = 0;
         return LoginResult.UserMoved;
     }

@@ -17,6 +17,8 @@ public sealed class StoreHealth
     /// </summary>
     public bool HasPlaces { get => Volatile.Read(ref field); internal set => Volatile.Write(ref field, value); }
 
+    public StoreListing Listing { get; } = new();
+
     /// <summary>True if logins need not wait, because the store has not been down lately.</summary>
     public bool IsCalm => !_isBack && _ramp is null;
 

@@ -76,6 +76,26 @@ public sealed class CatalogFeedTests
         Assert.Equal(expected, Assert.Single(rig.Router.View.Stores["s1"].Candidates).Address);
     }
 
+    [Theory]
+    [InlineData("heartbeat of the store", true, true)]
+    [InlineData("heartbeat of the store", false, true)]
+    [InlineData("an operator's check", true, false)]
+    public async Task Only_a_store_that_registers_itself_has_stopped_when_it_is_missing(string check, bool isAlone, bool hasStopped)
+    {
+        var rig = new FeedRig();
+        var store = FeedRig.Store("s1") with { Checks = [new HealthCheck { Name = check, Status = "passing", ServiceId = "s1" }] };
+        ServiceHealth[] others = isAlone ? [] : [FeedRig.Store("s2")];
+        bool HasStopped() => rig.Router.View.Stores["s1"].Health.Listing.HasStoppedWithin(TimeSpan.FromSeconds(30), rig.Time);
+
+        await rig.CatalogAsync([store, .. others]);
+        Assert.False(HasStopped());
+        await rig.CatalogAsync(others);
+        Assert.Equal(hasStopped, HasStopped());
+        rig.Time.Advance(TimeSpan.FromSeconds(30));
+        await rig.CatalogAsync(others);
+        Assert.False(HasStopped());
+    }
+
     [Fact]
     public async Task An_empty_answer_keeps_the_stores()
     {

@@ -11,21 +11,16 @@ from .site import ALICE, BOB, Site
 from .users import Users
 
 _PAUSE_SECONDS = 0.2
-_RESTART = "logins deferred while their own store restarts"
 
 
 def upgrade_under_load(site: Site, users: Users) -> None:
     """Alice is on the reference store, and Bob on the Dovecot."""
     site.run("desk", "cp cluster/secrets/admin.token shared.token")
-    stop, store_restarts = threading.Event(), threading.Event()
+    stop = threading.Event()
     with ThreadPoolExecutor(2) as pool:
-        working = [pool.submit(_work, users, ALICE, stop, store_restarts), pool.submit(_work, users, BOB, stop, threading.Event())]
+        working = [pool.submit(_work, users, user, stop) for user in (ALICE, BOB)]
         try:
-            _install_package(site, [*site.names("proxy"), *site.names("operations")])
-            store_restarts.set()
-            _install_package(site, site.names("store"))
-            users.wait_until_served()
-            store_restarts.clear()
+            _install_package(site, [*site.names("proxy"), *site.names("operations"), *site.names("store")])
             site.run("desk", "dpkg -i /mnt/mailproxy.deb")
             site.older = None
             _separate_rights(site)
@@ -52,7 +47,7 @@ def _separate_rights(site: Site) -> None:
     site.start_it("These nodes are in Consul")
 
 
-def _work(users: Users, user: str, stop: threading.Event, store_restarts: threading.Event) -> collections.Counter[str]:
+def _work(users: Users, user: str, stop: threading.Event) -> collections.Counter[str]:
     """A message may be deferred, because its sender tries again."""
     counts = collections.Counter[str]()
     while not stop.wait(_PAUSE_SECONDS):
@@ -61,7 +56,7 @@ def _work(users: Users, user: str, stop: threading.Event, store_restarts: thread
             counts["logins"] += 1
         except Fault as fault:
             print(fault, flush=True)
-            counts[_RESTART if store_restarts.is_set() and "[UNAVAILABLE]" in str(fault) else "failed logins"] += 1
+            counts["failed logins"] += 1
         try:
             users.send("balancer", user)
             counts["messages accepted"] += 1

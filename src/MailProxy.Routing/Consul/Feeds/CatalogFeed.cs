@@ -100,13 +100,32 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
                 _context.Logger.LogWarning(
                     "Consul no longer lists any {Service}; the last {Count} stores stay in use until it lists one again", _service, _known.Count);
             }
-
-            return ValueTask.FromResult(WatchVerdict.Believed);
+        }
+        else
+        {
+            _doubt = null;
+            Take(answer.Value);
         }
 
-        _doubt = null;
-        Take(answer.Value);
+        NoteListings(answer.Value);
         return ValueTask.FromResult(WatchVerdict.Believed);
+    }
+
+    private void NoteListings(IReadOnlyList<ServiceHealth> answer)
+    {
+        var listed = answer.ToLookup(instance => instance.Service.Id, StringComparer.Ordinal);
+        foreach (var store in Volatile.Read(ref _known).Values)
+        {
+            if (listed.Contains(store.Id))
+            {
+                var checks = listed[store.Id].SelectMany(instance => instance.Checks);
+                store.Health.Listing.Listed(announcesStops: checks.Any(check => check.Name == Registration.StoreRegistration.CheckName));
+            }
+            else
+            {
+                store.Health.Listing.Missing(_context.Time);
+            }
+        }
     }
 
     private void Take(IReadOnlyList<ServiceHealth> answer)

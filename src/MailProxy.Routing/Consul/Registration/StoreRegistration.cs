@@ -6,6 +6,9 @@ namespace MailProxy.Routing.Consul.Registration;
 /// </summary>
 public sealed class StoreRegistration : IAsyncDisposable
 {
+    /// <summary>The name of the TTL check in all versions. Proxies know by it that the store registers itself.</summary>
+    internal const string CheckName = "heartbeat of the store";
+
     // The shortest TTL that is allowed. A shorter TTL could expire during a garbage collection, which may stop the process for nearly a second.
     private static readonly TimeSpan MinTtl = TimeSpan.FromSeconds(1);
 
@@ -116,7 +119,7 @@ public sealed class StoreRegistration : IAsyncDisposable
             Meta = meta,
 
             // The check's first state is "passing". With Consul's default, "critical", every start of the store would look like a short outage.
-            Check = new CheckDefinition { Name = "heartbeat of the store", Ttl = GoDuration.Format(options.Ttl), Status = HealthStatus.Passing },
+            Check = new CheckDefinition { Name = CheckName, Ttl = GoDuration.Format(options.Ttl), Status = HealthStatus.Passing },
         };
     }
 }
