@@ -137,7 +137,8 @@ class Site(contextlib.ExitStack):
         """The shipped configuration, with the addresses of this cluster's two proxies."""
         text = re.sub(r".*server proxy-3 .*\n", "", (ROOT / "deploy/haproxy/haproxy.cfg").read_text())
         if self.shape.family == 6:
-            text = re.sub(r"192\.0\.2\.(\d+):", r"[2001:db8::\1]:", text).replace("bind :", "bind :::")
+            text = re.sub(r"192\.0\.2\.(\d+):", r"[2001:db8::\1]:", text)
+            text = re.sub(r"bind :(\d+)", r"bind :::\1 v4v6", text)
         self._boot_system(Host("balancer"))
         self.run("balancer", "cat >haproxy.cfg; systemd-run --quiet --unit balancer haproxy -n 1000 -f $PWD/haproxy.cfg", given=text)
 
