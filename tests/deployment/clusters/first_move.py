@@ -30,7 +30,12 @@ def follow_page(site: Site, users: Users) -> None:
 
     target = _connect_dovecots(site) if "old" in site.hosts else _make_slots(site)
     script = blocks(PAGE, "The first mail and the first move", "sh")[0]
-    site.expect("desk", script.replace("192.0.2.11", site.address("proxy-1")).replace("store-1", target))
+    script = script.replace("192.0.2.11", site.address("proxy-1")).replace("store-1", target)
+    if _needs_host_name(site, target):
+        said = site.expect("desk", script, _HOSTS_ADVICE, exit_code=1)
+        address, name = said.partition(_HOSTS_ADVICE)[2].split()[:2]
+        site.run(target, "cat >>/etc/hosts", given=f"{address} {name.rstrip('.')}\n")
+    site.expect("desk", script)
     require(site.store_of(ALICE) == target, f"Alice is not at {target}")
     require(any(subject.startswith("test ") for subject in users.read("proxy-1", ALICE)), "the first mail is lost")
     users.require_served()
@@ -88,10 +93,6 @@ def _connect_dovecots(site: Site) -> str:
             site.expect("desk", add.replace("old 192.0.2.7", f"{name} {site.shape.spelled(site.address(name))}"))
         if name == "old":
             site.expect("desk", route)
-    dovecots = {site.hosts[name].dovecot: name for name in site.names("dovecot")}
-    if site.shape.dovecot_family == 6 and len(dovecots) == 2:
-        said = site.expect("desk", checks, _HOSTS_ADVICE, exit_code=1)
-        site.run(dovecots["2.3"], "cat >>/etc/hosts", given=" ".join(said.partition(_HOSTS_ADVICE)[2].split()[:2]).rstrip(".") + "\n")
     if site.shape.skips_lmtp_step:
         site.expect("desk", checks, "auth_username_format", exit_code=1)
         _keep_domain_in_lmtp(site)
@@ -100,6 +101,13 @@ def _connect_dovecots(site: Site) -> str:
     said = site.expect("desk", checks)
     require("login_trusted_networks" not in said, "check asks for a line that the Dovecots have")
     return "new" if "new" in site.hosts else "store-1"
+
+
+def _needs_host_name(site: Site, target: str) -> bool:
+    """Dovecot 2.3 reaches a Dovecot 2.4 by IPv6 only by a host name."""
+    if "old" not in site.hosts or site.shape.dovecot_family != 6:
+        return False
+    return site.hosts["old"].dovecot == "2.4" and site.hosts[target].dovecot == "2.3"
 
 
 def _make_slots(site: Site) -> str:
