@@ -2,7 +2,7 @@ using MailProxy.Protocols.Addresses;
 
 namespace MailProxy.Proxy.Imap;
 
-/// <summary>The IMAP dialogue with a store until login. ID and the login command are sent together, which saves a round trip.</summary>
+/// <summary>The IMAP dialogue with a store until login. CAPABILITY, ID and the login command are sent together where possible.</summary>
 internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
 {
     private const int UntaggedLimit = 100;
@@ -22,13 +22,27 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         }
 
         leg.Attempts?.Greeted();
-        var capabilities = greeting.Capabilities;
-        if (leg.UpgradeWith is not null || capabilities is null)
+        if (leg.UpgradeWith is not null && await StartTlsAsync(store, leg.UpgradeWith, cancellationToken) is { } failure)
         {
-            (capabilities, var failure) = await AskAsync(store, leg, cancellationToken);
+            return Outcome<StoreWelcome>.Failed(failure);
+        }
+
+        // Capabilities that the store sent before TLS may be forged, so they are not used.
+        var capabilities = leg.UpgradeWith is null ? greeting.Capabilities : null;
+        ImapCapabilities? remembered = null;
+        if (capabilities is null)
+        {
+            store.Write("C CAPABILITY\r\n"u8);
+            capabilities = remembered = LearntImapCapabilities.Of(leg, greeting);
+        }
+
+        if (capabilities is null)
+        {
+            await store.FlushAsync(cancellationToken);
+            (capabilities, var fault) = await ReadCapabilitiesAsync(store, leg, greeting, cancellationToken);
             if (capabilities is null)
             {
-                return Outcome<StoreWelcome>.Failed(failure);
+                return Outcome<StoreWelcome>.Failed(fault);
             }
         }
 
@@ -40,12 +54,26 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
 
         if (!TryWriteLogin(store, leg, capabilities, out var exchange, out var literals, out var problem))
         {
+            LearntImapCapabilities.Forget(leg);
             return Outcome<StoreWelcome>.Failed(ProxyFailure.StoreRefusedLogin, problem);
         }
 
         if (!await store.FlushAsync(cancellationToken))
         {
             return Outcome<StoreWelcome>.Failed(ProxyFailure.StoreUnreachable, "closed before login");
+        }
+
+        var hasChanged = false;
+        if (remembered is not null)
+        {
+            var (current, fault) = await ReadCapabilitiesAsync(store, leg, greeting, cancellationToken);
+            if (current is null || IsMasterAtCourier(leg, current))
+            {
+                exchange?.Forget();
+                return Outcome<StoreWelcome>.Failed(fault ?? new(ProxyFailure.StoreRefusedLogin, StoreSaslExchange.IsCourier, null));
+            }
+
+            hasChanged = !ReferenceEquals(current, remembered) && current.ToString() != remembered.ToString();
         }
 
         if (identify && (await VerdictAsync(store, "I", null, null, await ReadAsync(store, cancellationToken), cancellationToken)).Verdict is null)
@@ -68,6 +96,12 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         }
 
         exchange?.Forget();
+        if (verdict is not { Status: "OK" } && hasChanged)
+        {
+            // The store may have refused the form of the login, which must not look like a wrong password.
+            return Outcome<StoreWelcome>.Failed(ProxyFailure.StoreTemporaryFailure, "its capabilities have changed since the last login");
+        }
+
         if (verdict is not { Status: "OK" })
         {
             return Refused(verdict, exchange?.Error ?? "", alerts);
@@ -107,19 +141,24 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         return leg.UpgradeWith is null ? null : await StartTlsAsync(store, leg.UpgradeWith, cancellationToken);
     }
 
-    // Starts TLS if necessary, and then asks for the capabilities. Capabilities that the store sent before TLS may be forged, so they are not used.
-    private static async ValueTask<(ImapCapabilities? Capabilities, FailureReport? Failure)> AskAsync(
-        ProtocolConnection store, StoreLeg leg, CancellationToken cancellationToken)
+    // Reads the answer to the command with the tag C.
+    private static async ValueTask<(ImapCapabilities? Capabilities, FailureReport? Failure)> ReadCapabilitiesAsync(
+        ProtocolConnection store, StoreLeg leg, ImapStoreResponse greeting, CancellationToken cancellationToken)
     {
-        if (leg.UpgradeWith is not null && await StartTlsAsync(store, leg.UpgradeWith, cancellationToken) is { } failure)
+        var asked = await VerdictAsync(store, "C", null, null, await ReadAsync(store, cancellationToken), cancellationToken);
+        if (asked.Verdict is not { Status: "OK" } || asked.Capabilities is null)
         {
-            return (null, failure);
+            LearntImapCapabilities.Forget(leg);
+            return (null, StoreFault(asked.Verdict, "CAPABILITY").Report);
         }
 
-        var asked = await ExchangeAsync(store, "C", "CAPABILITY\r\n", cancellationToken);
-        return asked.Verdict is { Status: "OK" } && asked.Capabilities is { } capabilities
-            ? (capabilities, null) : (null, StoreFault(asked.Verdict, "CAPABILITY").Report);
+        LearntImapCapabilities.Learn(leg, greeting, asked.Capabilities);
+        return (asked.Capabilities, null);
     }
+
+    // Only Courier has this capability.
+    private static bool IsMasterAtCourier(StoreLeg leg, ImapCapabilities capabilities) =>
+        leg.Method == StoreLoginMethod.Master && capabilities.Has("ACL2=UNION");
 
     private static void WriteId(ProtocolConnection store, StoreLeg leg)
     {
@@ -146,9 +185,7 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         out string problem)
     {
         (exchange, literals, problem) = (null, null, "");
-
-        // Only Courier has this capability.
-        if (leg.Method == StoreLoginMethod.Master && capabilities.Has("ACL2=UNION"))
+        if (IsMasterAtCourier(leg, capabilities))
         {
             problem = StoreSaslExchange.IsCourier;
             return false;

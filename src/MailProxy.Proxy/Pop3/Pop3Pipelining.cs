@@ -2,8 +2,8 @@ namespace MailProxy.Proxy.Pop3;
 
 /// <summary>
 /// Remembers whether the POP3 server at an address accepts several commands at once (pipelining, RFC 2449 6.6). Pipelining saves a round trip in each login.
-/// But the proxy must first ask the server with CAPA, which costs a round trip. CAPA is therefore sent only if logins are frequent. From time to time CAPA is
-/// sent again, because the server may have changed.
+/// But the proxy must first ask the server with CAPA, which costs a round trip. Unless a login needs the answer anyway, CAPA is therefore sent only if logins
+/// are frequent. From time to time CAPA is sent again, because the server may have changed.
 /// </summary>
 internal sealed class Pop3Pipelining
 {
@@ -13,10 +13,10 @@ internal sealed class Pop3Pipelining
     private const int AskFirst = 10;
 
     private int _logins;
-    private volatile bool _isOffered;
+    private volatile Pop3Offers? _offers;
 
-    /// <summary>True when the last CAPA listed PIPELINING, and no pipelined login has failed since.</summary>
-    public bool IsOffered => _isOffered;
+    /// <summary>The last answer to CAPA, if it listed PIPELINING and no pipelined login has failed since. Otherwise null.</summary>
+    public Pop3Offers? Offers => _offers;
 
     /// <summary>Returns what is known about the server at an address. When an address fails, everything that is known about its server is dropped.</summary>
     public static Pop3Pipelining Of(EndpointHealth endpoint)
@@ -33,12 +33,12 @@ internal sealed class Pop3Pipelining
     /// <summary>Counts a login. Returns true if this login must send CAPA.</summary>
     public bool ShallAsk() => Interlocked.Increment(ref _logins) % AskEvery == AskFirst;
 
-    public void Learn(bool isOffered) => _isOffered = isOffered;
+    public void Learn(Pop3Offers offers) => _offers = offers.Has("PIPELINING") ? offers : null;
 
     /// <summary>Stops pipelining because a pipelined login got no answer. Pipelining begins again when CAPA lists it.</summary>
     public void Stop()
     {
-        _isOffered = false;
+        _offers = null;
         Volatile.Write(ref _logins, 0);
     }
 }

@@ -5,8 +5,8 @@ namespace MailProxy.Proxy.Pop3;
 /// <summary>The POP3 dialogue with a store until login: greeting, STLS, XCLIENT if offered, then AUTH, or USER and PASS.</summary>
 internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
 {
-    private const int LineLimit = 8_192;
-    private const int CapabilityLimit = 100;
+    public const int LineLimit = 8_192;
+
     private const string CouriersGreeting = "Hello there.";
 
     // A SASL response that would make the command AUTH longer than 255 bytes is sent after the store's "+" (RFC 5034 4).
@@ -38,39 +38,33 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
         var mayTell = isGreetingOffer ? StoreXclient.IsPrivate(store.Connection) : store.Connection.Tls() is { IsEncrypted: true };
         var isToIdentify = tellClientAddress && mayTell && leg.Client is not null;
 
-        // CAPA costs a round trip, so it is sent only when the proxy needs the answer.
-        var pipelining = leg is { Method: StoreLoginMethod.Password, Attempts.Endpoint: { } endpoint } ? Pop3Pipelining.Of(endpoint) : null;
-        List<string> offers = [];
+        var pipelining = leg.Attempts?.Endpoint is { } endpoint ? Pop3Pipelining.Of(endpoint) : new();
+        var opening = new Pop3Opening(pipelining, isGreetingOffer);
         var mayBeCourier = leg.Method == StoreLoginMethod.Master && greeting.Text == CouriersGreeting;
-        if (leg.Method == StoreLoginMethod.Bearer || mayBeCourier || (isToIdentify && !isGreetingOffer) || pipelining?.ShallAsk() == true)
+        var needsOffers = leg.Method == StoreLoginMethod.Bearer || mayBeCourier || (isToIdentify && !isGreetingOffer);
+        var isDue = leg.Method == StoreLoginMethod.Password && pipelining.ShallAsk();
+        if (needsOffers || isDue)
         {
-            if (await CapabilitiesAsync(store, cancellationToken) is not { } told)
+            // A Courier must not get the master's password.
+            if (!await opening.AskForOffersAsync(store, mayPipeline: !mayBeCourier, cancellationToken))
             {
                 return Fault(null, "CAPA");
             }
-
-            offers = told;
-            pipelining?.Learn(IsOffered(offers, "PIPELINING"));
         }
 
-        if (leg.Method == StoreLoginMethod.Master && IsOffered(offers, "IMPLEMENTATION", "Courier"))
+        if (leg.Method == StoreLoginMethod.Master && opening.Offers.Has("IMPLEMENTATION", "Courier"))
         {
             return Outcome<StoreWelcome>.Failed(ProxyFailure.StoreRefusedLogin, StoreSaslExchange.IsCourier);
         }
 
-        if (isToIdentify && await IdentifyAsync(store, leg, isGreetingOffer, offers, cancellationToken) is { } refused)
+        if (isToIdentify && await opening.IdentifyAsync(store, leg, cancellationToken) is { } refused)
         {
-            return refused;
+            return Outcome<StoreWelcome>.Failed(refused);
         }
 
-        if (leg.Method != StoreLoginMethod.Password)
-        {
-            return await LogInWithSaslAsync(store, leg, greeting, offers, cancellationToken);
-        }
-
-        return pipelining is { IsOffered: true }
-            ? await LogInPipelinedAsync(store, leg, greeting, pipelining, cancellationToken)
-            : await LogInWithPasswordAsync(store, leg, greeting, cancellationToken);
+        return leg.Method == StoreLoginMethod.Password
+            ? await LogInWithPasswordAsync(store, leg, greeting, opening, cancellationToken)
+            : await LogInWithSaslAsync(store, leg, greeting, opening, cancellationToken);
     }
 
     /// <summary>For a health probe: reads the store's greeting and starts TLS, but does not log in. Returns the problem, or null if there is none.</summary>
@@ -87,10 +81,11 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
     }
 
     private static async ValueTask<Outcome<StoreWelcome>> LogInWithSaslAsync(
-        ProtocolConnection store, StoreLeg leg, Pop3Reply greeting, List<string> offers, CancellationToken cancellationToken)
+        ProtocolConnection store, StoreLeg leg, Pop3Reply greeting, Pop3Opening opening, CancellationToken cancellationToken)
     {
-        if (StoreSaslExchange.MechanismOf(leg.Method, name => IsOffered(offers, "SASL", name)) is not { } mechanism)
+        if (StoreSaslExchange.MechanismOf(leg.Method, name => opening.Offers.Has("SASL", name)) is not { } mechanism)
         {
+            opening.Forget();
             return Outcome<StoreWelcome>.Failed(ProxyFailure.StoreRefusedLogin, StoreSaslExchange.Lacks);
         }
 
@@ -99,6 +94,12 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
         var isOneLine = command.Length + 1 + exchange.Length + 2 <= CommandLimit;
         store.Write(command);
         await (isOneLine ? exchange.Say(store.Write(" ")) : store).SendAsync("\r\n", cancellationToken);
+        if (await opening.ReadRepliesAsync(store, cancellationToken) is { } failure)
+        {
+            exchange.Forget();
+            return Outcome<StoreWelcome>.Failed(failure);
+        }
+
         for (var turn = 0; ; turn++)
         {
             var reply = (await ReadAsync(store, cancellationToken)).Value;
@@ -115,8 +116,13 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
     }
 
     private static async ValueTask<Outcome<StoreWelcome>> LogInWithPasswordAsync(
-        ProtocolConnection store, StoreLeg leg, Pop3Reply greeting, CancellationToken cancellationToken)
+        ProtocolConnection store, StoreLeg leg, Pop3Reply greeting, Pop3Opening opening, CancellationToken cancellationToken)
     {
+        if (opening.MayPipeline)
+        {
+            return await LogInPipelinedAsync(store, leg, greeting, opening, cancellationToken);
+        }
+
         await store.SendAsync($"USER {leg.User}\r\n", cancellationToken);
         var named = (await ReadAsync(store, cancellationToken)).Value;
         if (named is not { Kind: Pop3ReplyKind.Ok })
@@ -129,13 +135,18 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
     }
 
     private static async ValueTask<Outcome<StoreWelcome>> LogInPipelinedAsync(
-        ProtocolConnection store, StoreLeg leg, Pop3Reply greeting, Pop3Pipelining pipelining, CancellationToken cancellationToken)
+        ProtocolConnection store, StoreLeg leg, Pop3Reply greeting, Pop3Opening opening, CancellationToken cancellationToken)
     {
         Pop3Reply? reply = null;
         var isNamed = false;
         try
         {
             await store.Write($"USER {leg.User}\r\nPASS ").Write(leg.Secret.Octets.Span).SendAsync("\r\n", cancellationToken);
+            if (await opening.ReadRepliesAsync(store, cancellationToken) is { } failure)
+            {
+                return Outcome<StoreWelcome>.Failed(failure);
+            }
+
             reply = (await ReadAsync(store, cancellationToken)).Value;
             if (reply is { Kind: Pop3ReplyKind.Ok })
             {
@@ -147,7 +158,7 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
         {
             if (reply is null)
             {
-                pipelining.Stop();
+                opening.Forget();
             }
         }
 
@@ -163,68 +174,13 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
             : new FailureReport(ProxyFailure.StoreTlsFailed, $"STLS: {reply?.Text ?? "no answer"}", null);
     }
 
-    // Dovecot offers XCLIENT in its greeting ("+OK [XCLIENT] ...") and not in CAPA. If the store then refuses XCLIENT, the login still goes on, because an
-    // offer in a greeting before TLS could be forged.
-    private static async ValueTask<Outcome<StoreWelcome>?> IdentifyAsync(
-        ProtocolConnection store, StoreLeg leg, bool isGreetingOffer, List<string> offers, CancellationToken cancellationToken)
-    {
-        if (!isGreetingOffer && !IsOffered(offers, "XCLIENT"))
-        {
-            return null;
-        }
-
-        await store.SendAsync($"XCLIENT {StoreXclient.OfOthers(leg, [])}\r\n", cancellationToken);
-        var reply = (await ReadAsync(store, cancellationToken)).Value;
-        return reply is { Kind: Pop3ReplyKind.Ok } || (isGreetingOffer && reply is { Kind: Pop3ReplyKind.Err })
-            ? (Outcome<StoreWelcome>?)null
-            : Fault(reply, "XCLIENT");
-    }
-
     private static bool OffersXclient(Pop3Reply greeting) => greeting.Code.Equals("XCLIENT", StringComparison.OrdinalIgnoreCase);
 
-    private static bool IsOffered(List<string> offers, string capability, string? parameter = null) =>
-        offers.Exists(offer => offer.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var name, .. var parameters]
-            && name.Equals(capability, StringComparison.OrdinalIgnoreCase)
-            && (parameter is null || parameters.Contains(parameter, StringComparer.OrdinalIgnoreCase)));
-
-    // Returns the lines of the answer to CAPA. Returns an empty list if the store does not know CAPA, and null if its answer is missing or invalid.
-    private static async ValueTask<List<string>?> CapabilitiesAsync(ProtocolConnection store, CancellationToken cancellationToken)
-    {
-        await store.SendAsync("CAPA\r\n", cancellationToken);
-        var reply = (await ReadAsync(store, cancellationToken)).Value;
-        if (reply is null)
-        {
-            return null;
-        }
-
-        if (reply.Kind != Pop3ReplyKind.Ok)
-        {
-            return [];
-        }
-
-        var offers = new List<string>();
-        for (var count = 0; ; count++)
-        {
-            var line = await store.ReadLineAsync(LineLimit, cancellationToken);
-            if (line.Status != WireStatus.Done || count > CapabilityLimit)
-            {
-                return null;
-            }
-
-            if (line.Value is [(byte)'.'])
-            {
-                return offers;
-            }
-
-            offers.Add(Encoding.ASCII.GetString(line.Value!));
-        }
-    }
-
     // The result has a value only if the store sent a valid reply.
-    private static ValueTask<WireRead<Pop3Reply>> ReadAsync(ProtocolConnection store, CancellationToken cancellationToken) =>
+    public static ValueTask<WireRead<Pop3Reply>> ReadAsync(ProtocolConnection store, CancellationToken cancellationToken) =>
         store.ReadAsync(Replies.Parser, cancellationToken);
 
-    private static Outcome<StoreWelcome> Fault(Pop3Reply? reply, string stage) =>
+    public static Outcome<StoreWelcome> Fault(Pop3Reply? reply, string stage) =>
         Outcome<StoreWelcome>.Failed(ProxyFailure.StoreProtocolError, $"{stage}: {reply?.Text ?? "no valid answer"}");
 
     private static Outcome<StoreWelcome> Verdict(Pop3Reply greeting, Pop3Reply? reply, bool hasSecret, string saslError = "")
