@@ -28,7 +28,7 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
 
     public bool KnowsClient { get; private set; }
 
-    /// <summary>True if the store has been told a login. Dovecot cannot be made to forget one, so the connection is not kept.</summary>
+    /// <summary>True if the store has been told a login. Dovecot cannot be made to forget one, so only another login may follow it.</summary>
     public bool KnowsLogin { get; private set; }
 
     public StoreRole Role => (IsLmtp, KnowsClient) switch

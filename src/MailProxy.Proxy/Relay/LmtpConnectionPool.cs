@@ -39,7 +39,7 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
     // The maximum number of idle connections to one store on one thread. Further connections are closed after their transaction.
     private const int MaxIdle = 32;
 
-    private readonly Dictionary<(object? Home, string Store), Stack<LmtpConnection>> _idle = [];
+    private readonly Dictionary<Key, Stack<LmtpConnection>> _idle = [];
     private readonly Dictionary<string, long> _keptAt = [];
     private readonly List<Taker> _takers = [];
     private readonly List<Opening> _starving = [];
@@ -65,36 +65,31 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
     /// Takes an idle connection that belongs to the client's thread. Returns null if there is none. The newest connection is taken first, so that the oldest
     /// ones can expire.
     /// </summary>
-    public LmtpConnection? TryTake(StoreNode node, ConnectionContext client, StoreTlsIdentity tls)
+    /// <param name="tellsLogin">True if the caller tells the store a login, and so may take a connection that knows another.</param>
+    public LmtpConnection? TryTake(StoreNode node, ConnectionContext client, StoreTlsIdentity tls, bool tellsLogin)
     {
-        while (true)
+        var key = new Key(client.Home(), node.Key, tellsLogin);
+        while ((Pop(key) ?? (tellsLogin ? Pop(key with { KnowsLogin = false }) : null)) is { } idle)
         {
-            LmtpConnection? idle;
-            lock (_gate)
-            {
-                if (!_idle.TryGetValue((client.Home(), node.Key), out var connections) || !connections.TryPop(out idle))
-                {
-                    return null;
-                }
-            }
-
             if (CutUnlessUsable(idle, node, tls) is { } usable)
             {
                 return usable;
             }
         }
+
+        return null;
     }
 
     /// <summary>Like <see cref="TryTake"/>, but waits in line while that is better than a new connection.</summary>
     public async ValueTask<LmtpConnection?> TakeSoonAsync(
-        StoreNode node, ConnectionContext client, StoreTlsIdentity tls, CancellationToken stop)
+        StoreNode node, ConnectionContext client, StoreTlsIdentity tls, bool tellsLogin, CancellationToken stop)
     {
-        if (TryTake(node, client, tls) is { } idle)
+        if (TryTake(node, client, tls, tellsLogin) is { } idle)
         {
             return idle;
         }
 
-        var taker = new Taker((client.Home(), node.Key), new(TaskCreationOptions.RunContinuationsAsynchronously));
+        var taker = new Taker(new(client.Home(), node.Key, tellsLogin), new(TaskCreationOptions.RunContinuationsAsynchronously));
         lock (_gate)
         {
             _takers.Add(taker);
@@ -131,7 +126,7 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
                 return false;
             }
 
-            var key = (connection.Home(), idle.Node.Key);
+            var key = new Key(connection.Home(), idle.Node.Key, idle.KnowsLogin);
             if (!_idle.TryGetValue(key, out var connections))
             {
                 _idle[key] = connections = new Stack<LmtpConnection>();
@@ -144,7 +139,7 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
 
             idle.WasUsed = true;
             idle.IdleSince = _keptAt[idle.Node.Key] = time.GetTimestamp();
-            if (_takers.Find(taker => taker.Key == key) is { } first)
+            if (_takers.Find(taker => taker.Key == key || taker.Key == key with { KnowsLogin = true }) is { } first)
             {
                 _takers.Remove(first);
                 first.Given.SetResult(idle);
@@ -157,10 +152,10 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
         }
     }
 
-    /// <summary>Closes kept connections to a store, one by one, while a new one is slow to open. Dispose the result when the opening is over.</summary>
-    public IDisposable MakeRoomAt(StoreNode node)
+    /// <summary>Closes kept connections to a store, one by one, while a new one gets no greeting. Dispose the result when the opening is over.</summary>
+    public IDisposable MakeRoomAt(ConnectAttempts attempts)
     {
-        var opening = new Opening(this, node.Key, time);
+        var opening = new Opening(this, attempts, time);
         lock (_gate)
         {
             _openings.Add(opening);
@@ -179,7 +174,7 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
                 return false;
             }
 
-            var first = _openings.Find(opening => opening.Store == node.Key && !opening.HasGotRoom);
+            var first = _openings.Find(opening => opening.NeedsRoomAt(node.Key) && !opening.HasGotRoom);
             if (first is null || time.GetElapsedTime(first.Began) <= UsualOpening)
             {
                 return false;
@@ -217,6 +212,14 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
         }
 
         return false;
+    }
+
+    private LmtpConnection? Pop(Key key)
+    {
+        lock (_gate)
+        {
+            return _idle.TryGetValue(key, out var connections) && connections.TryPop(out var idle) ? idle : null;
+        }
     }
 
     private TimeSpan PatienceAt(StoreNode node)
@@ -287,19 +290,22 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
     private bool IsFresh(LmtpConnection idle, int newer) =>
         time.GetElapsedTime(idle.IdleSince) < (newer < KeptLong ? IdleLimit : SurplusLimit) && !StoreResolver.IsOutdated(idle.Connection);
 
-    private bool TakeStarving(string store) => _starving.Find(opening => opening.Store == store) is { } first && _starving.Remove(first);
+    private bool TakeStarving(string store) => _starving.Find(opening => opening.NeedsRoomAt(store)) is { } first && _starving.Remove(first);
 
-    private sealed record Taker((object? Home, string Store) Key, TaskCompletionSource<LmtpConnection> Given);
+    private readonly record struct Key(object? Home, string Store, bool KnowsLogin);
+
+    private sealed record Taker(Key Key, TaskCompletionSource<LmtpConnection> Given);
 
     private sealed class Opening : IDisposable
     {
         private readonly LmtpConnectionPool _pool;
+        private readonly ConnectAttempts _attempts;
         private readonly ITimer _timer;
         private bool _isOver;
 
-        public Opening(LmtpConnectionPool pool, string store, TimeProvider time)
+        public Opening(LmtpConnectionPool pool, ConnectAttempts attempts, TimeProvider time)
         {
-            (_pool, Store, Began) = (pool, store, time.GetTimestamp());
+            (_pool, _attempts, Store, Began) = (pool, attempts, attempts.Node.Key, time.GetTimestamp());
             _timer = time.CreateTimer(static self => ((Opening)self!).MakeRoom(), this, MakeRoomEvery, MakeRoomEvery);
         }
 
@@ -308,6 +314,9 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
         public long Began { get; }
 
         public bool HasGotRoom { get; set; }
+
+        // A store that has greeted has a process for this connection. The rest of the opening only takes round trips.
+        public bool NeedsRoomAt(string store) => Store == store && !_attempts.IsGreeted;
 
         public void Dispose()
         {
@@ -326,7 +335,7 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
             LmtpConnection? idle;
             lock (_pool._gate)
             {
-                if (_isOver || _pool._starving.Contains(this))
+                if (_isOver || !NeedsRoomAt(Store) || _pool._starving.Contains(this))
                 {
                     return;
                 }

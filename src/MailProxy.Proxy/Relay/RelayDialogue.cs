@@ -239,7 +239,7 @@ internal sealed class RelayDialogue(
         }
 
         // This also reads the RCPT commands that follow directly, and passes all recipients to RelayTransaction.AddAsync.
-        var replies = await (_recipients ??= new(_client, _parser, _rules)).AddAsync(_transaction, first, _milters);
+        var replies = await (_recipients ??= new(_client, _parser, settings.Limits, _rules)).AddAsync(_transaction, first, _milters);
         return replies.Count == 1 ? CountRefused(replies[0]) : string.Concat(replies.Select(reply => _isOver ? "" : CountRefused(reply)));
     }
 

@@ -38,15 +38,15 @@ internal sealed class RelayTransaction(
         !Recipients.Exists(static recipient => recipient.Deliveries.Exists(static delivery => delivery.Outcome == DeliveryOutcome.Unknown));
 
     /// <summary>Answers one or more RCPT commands. Returns the replies, in the order of the recipients.</summary>
-    public ValueTask<IReadOnlyList<RelayReply>> AddAsync(IReadOnlyList<Recipient> recipients) => AddAsync(recipients, isFromClient: true);
+    public ValueTask<RelayReply[]> AddAsync(IReadOnlyList<Recipient> recipients) => AddAsync(recipients, isFromClient: true);
 
     /// <param name="isFromClient">False if a milter has supplied the recipients. The limits for clients then do not apply.</param>
-    private async ValueTask<IReadOnlyList<RelayReply>> AddAsync(IReadOnlyList<Recipient> recipients, bool isFromClient)
+    private async ValueTask<RelayReply[]> AddAsync(IReadOnlyList<Recipient> recipients, bool isFromClient)
     {
         // 1. Ask the directory which users each address leads to.
         foreach (var recipient in recipients)
         {
-            if (!envelope.IsInternational && !Ascii.IsValid(recipient.Address))
+            if (recipient.State == RecipientState.Undecided && !envelope.IsInternational && !Ascii.IsValid(recipient.Address))
             {
                 recipient.Refuse(new(553, "5.6.7 This address needs SMTPUTF8."));
             }
@@ -60,9 +60,9 @@ internal sealed class RelayTransaction(
 
         // 3. Send RCPT to the stores.
         await AskStoresAsync(recipients);
+        await FollowReferralsAsync(recipients);
         foreach (var recipient in recipients)
         {
-            await FollowReferralsAsync(recipient);
             await StoreAnswers.ReviewAsync(recipient, session, services, deadline.Token);
         }
 
@@ -295,48 +295,76 @@ internal sealed class RelayTransaction(
 
     // A store may refuse a recipient who has moved, and name the new store (a referral). This method then asks the new store. If the new store cannot be asked,
     // the client gets a temporary refusal, so that the mail does not bounce.
-    private async ValueTask FollowReferralsAsync(Recipient recipient)
+    private async ValueTask FollowReferralsAsync(IReadOnlyList<Recipient> recipients)
     {
-        for (var i = 0; i < recipient.Deliveries.Count && recipient.State == RecipientState.Undecided; i++)
+        List<(Recipient Recipient, int Index, Delivery Moved)>? referred = null;
+        foreach (var recipient in recipients)
         {
-            var delivery = recipient.Deliveries[i];
-            if (delivery.IsSmarthost || delivery.Transaction?.Referrals is not { } referrals || !referrals.TryGetValue(delivery, out var referral))
+            for (var i = 0; i < recipient.Deliveries.Count && recipient.State == RecipientState.Undecided; i++)
             {
+                if (FindReferred(recipient, recipient.Deliveries[i]) is { } moved)
+                {
+                    (referred ??= []).Add((recipient, i, moved));
+                }
+            }
+        }
+
+        if (referred is null)
+        {
+            return;
+        }
+
+        await AskReachableAsync([.. referred.Select(static one => one.Moved).Distinct()]);
+        foreach (var (recipient, index, moved) in referred)
+        {
+            var delivery = recipient.Deliveries[index];
+            if (moved.Reply is null)
+            {
+                LogReferral(recipient, $"{delivery.Node.Id} refers {delivery.Mailbox} to {moved.Node.Id}, which cannot be reached");
                 continue;
             }
 
-            var from = new RouteDecision(RouteOutcome.Routed, delivery.Node.Id, delivery.Node, RouteReason.None, "as a recipient");
-            var next = services.Routing.Follow(referral, from, delivery.Mailbox, MailProtocol.Lmtp);
-            if (next.IsDone)
-            {
-                var moved = DeliveryTo(next.Value.Store!, delivery.Mailbox, recipient, isSmarthost: false);
-                if (moved.Reply is not null || await TryAskAsync(moved))
-                {
-                    recipient.Deliveries[i] = moved;
-                    Forget(delivery);
-                    continue;
-                }
-            }
-
-            RelayLog.Failed(
-                services, session, recipient.Address, LogLevel.Warning, ProxyFailure.StoreReferred,
-                next.IsDone ? $"{delivery.Node.Id} refers {delivery.Mailbox} to {next.Value.StoreId}, which cannot be reached" : next.Detail);
+            recipient.Deliveries[index] = moved;
+            Forget(delivery);
         }
     }
 
-    // Returns false if the delivery's store cannot be reached.
-    private async ValueTask<bool> TryAskAsync(Delivery delivery)
+    // Returns the delivery at the store that a referral names, or null if there is none to follow.
+    private Delivery? FindReferred(Recipient recipient, Delivery delivery)
     {
-        for (var isFirst = true; await _stores.OpenAsync([delivery], mayReuse: isFirst) is null; isFirst = false)
+        if (delivery.IsSmarthost || delivery.Transaction?.Referrals is not { } referrals || !referrals.TryGetValue(delivery, out var referral))
         {
-            await _stores.AskAsync([delivery]);
-            if (!isFirst || !await _stores.ForgetStaleAsync([delivery]))
-            {
-                return true;
-            }
+            return null;
         }
 
-        return false;
+        var from = new RouteDecision(RouteOutcome.Routed, delivery.Node.Id, delivery.Node, RouteReason.None, "as a recipient");
+        var next = services.Routing.Follow(referral, from, delivery.Mailbox, MailProtocol.Lmtp);
+        if (!next.IsDone)
+        {
+            LogReferral(recipient, next.Detail);
+            return null;
+        }
+
+        return DeliveryTo(next.Value.Store!, delivery.Mailbox, recipient, isSmarthost: false);
+    }
+
+    private void LogReferral(Recipient recipient, string problem) =>
+        RelayLog.Failed(services, session, recipient.Address, LogLevel.Warning, ProxyFailure.StoreReferred, problem);
+
+    // A delivery whose store cannot be reached stays without a reply.
+    private async ValueTask AskReachableAsync(List<Delivery> deliveries)
+    {
+        for (var isFirst = true; ; isFirst = false)
+        {
+            deliveries = deliveries.FindAll(static delivery => delivery.Reply is null);
+            var failed = await _stores.OpenAsync(deliveries, mayReuse: isFirst);
+            deliveries.RemoveAll(delivery => failed?.ContainsKey(delivery.TransactionKey) == true);
+            await _stores.AskAsync(deliveries);
+            if (!isFirst || !await _stores.ForgetStaleAsync(deliveries))
+            {
+                return;
+            }
+        }
     }
 
     private RelayReply AcceptOrRefuse(Recipient recipient)

@@ -43,12 +43,12 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
     }
 
     private ValueTask<Outcome<StoreTransaction>> ReuseAsync(StoreNode node, NextHop hop, SessionDeadline deadline) =>
-        services.IdleConnections.TryTake(node, session.Connection, services.Settings.StoreTls) is { } idle
+        services.IdleConnections.TryTake(node, session.Connection, services.Settings.StoreTls, TellsLogin(hop)) is { } idle
             ? BeginAsync(idle, hop, services.Settings.Limits.StoreLogin, null, deadline) : default;
 
     private async ValueTask<Outcome<StoreTransaction>> ReuseSoonAsync(StoreNode node, NextHop hop, SessionDeadline deadline)
     {
-        var idle = await services.IdleConnections.TakeSoonAsync(node, session.Connection, services.Settings.StoreTls, deadline.Token);
+        var idle = await services.IdleConnections.TakeSoonAsync(node, session.Connection, services.Settings.StoreTls, TellsLogin(hop), deadline.Token);
         return idle is null ? default : await BeginAsync(idle, hop, services.Settings.Limits.StoreLogin, null, deadline);
     }
 
@@ -78,7 +78,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
                 }
             }
 
-            using var room = hop.IsLmtp ? services.IdleConnections.MakeRoomAt(node) : null;
+            using var room = hop.IsLmtp ? services.IdleConnections.MakeRoomAt(begun.Value) : null;
             return await TryAddressesAsync(node, hop, begun.Value, deadline);
         }
         finally
@@ -140,6 +140,8 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
     private bool IsToldByHeader(StoreNode node, NextHop hop) =>
         hop is { IsStore: true, IsLmtp: false, TellsClient: true } && node.ProxyHeader != StoreProxyHeader.None && session.User is null;
 
+    private bool TellsLogin(NextHop hop) => hop.TellsClient && session.User is not null;
+
     private static bool MayBeOfClient(FailureReport report) =>
         report.Failure != ProxyFailure.StoreTlsFailed && report.Meaning is not { CountsAgainstServer: true };
 
@@ -155,7 +157,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             node, hop.Account?.User ?? "", hop.Account is null ? StoreLoginMethod.External : StoreLoginMethod.Password, null, hop.Account?.Password ?? nothing,
             connection.Connection.UpgradeWith, session.Number, session.Client, session.Local, session.TimeToLive, services.Settings.HostName, attempts)
         {
-            TellLogin = hop.TellsClient ? session.User : null,
+            TellLogin = TellsLogin(hop) ? session.User : null,
             Smtp = hop.IsStore ? new(session, services.ClientNames) : null,
             IsClientTold = IsToldByHeader(node, hop),
         };

@@ -123,15 +123,8 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     public async ValueTask TakeBackAsync(IReadOnlyCollection<Delivery> deliveries, CancellationToken cancellationToken)
     {
         Recipients.RemoveAll(deliveries.Contains);
-        foreach (var command in new[] { "RSET\r\n", mail }.Concat(Recipients.Select(delivery => delivery.ToCommand(connection))))
-        {
-            if (Fault is null
-                && !(await connection.SendAsync(command, "RSET", cancellationToken)
-                    && await connection.ReadReplyAsync("RSET", cancellationToken) is { Code: >= 200 and < 300 }))
-            {
-                connection.Break(ProxyFailure.StoreTemporaryFailure, "after RSET it refused what it had accepted before");
-            }
-        }
+        string[] commands = ["RSET\r\n", mail, .. Recipients.Select(delivery => delivery.ToCommand(connection))];
+        await RequireAllAsync(commands, "RSET", "after RSET it refused what it had accepted before", cancellationToken);
     }
 
     /// <summary>
@@ -252,7 +245,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
         {
             await connection.CutAsync();
         }
-        else if (!isLmtp || connection.KnowsLogin || !pool.TryKeep(connection))
+        else if (!isLmtp || !pool.TryKeep(connection))
         {
             await connection.QuitAsync();
         }
@@ -283,22 +276,28 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     // A refusal puts the message off, because the user's script might keep it only for the refused address.
     private async ValueTask SendFurtherAddressesAsync(CancellationToken cancellationToken)
     {
-        foreach (var commands in Recipients.SelectMany(delivery => delivery.FurtherCommands(connection)).Chunk(MaxPipelined))
+        string[] commands = [.. Recipients.SelectMany(delivery => delivery.FurtherCommands(connection))];
+        await RequireAllAsync(commands, "RCPT", "it refused another address of a user whom it had accepted", cancellationToken);
+        _furtherAddresses += commands.Length;
+    }
+
+    // Breaks the connection unless the store accepts each command.
+    private async ValueTask RequireAllAsync(string[] commands, string what, string ifRefused, CancellationToken cancellationToken)
+    {
+        foreach (var group in commands.Chunk(_offers.Has("PIPELINING") ? MaxPipelined : 1))
         {
-            if (Fault is not null || !await connection.SendAsync(string.Concat(commands), "RCPT", cancellationToken))
+            if (Fault is not null || !await connection.SendAsync(string.Concat(group), what, cancellationToken))
             {
                 return;
             }
 
-            for (var i = 0; i < commands.Length; i++)
+            for (var i = 0; i < group.Length; i++)
             {
-                if (await connection.ReadReplyAsync("RCPT", cancellationToken) is not { Code: >= 200 and < 300 })
+                if (await connection.ReadReplyAsync(what, cancellationToken) is not { Code: >= 200 and < 300 })
                 {
-                    connection.Break(ProxyFailure.StoreTemporaryFailure, "it refused another address of a user whom it had accepted");
+                    connection.Break(ProxyFailure.StoreTemporaryFailure, ifRefused);
                     return;
                 }
-
-                _furtherAddresses++;
             }
         }
     }

@@ -97,7 +97,11 @@ internal static class SmtpStoreOpening
 
         var said = StoreXclient.OfSmtp(leg, offered.Parameters("XCLIENT")!, name);
         leg.IsClientTold = true;
-        await store.SendAsync($"XCLIENT {said}\r\n", cancellationToken);
+        store.Write($"XCLIENT {said}\r\n");
+
+        // LHLO may end a group of commands (RFC 2920 3.1). An MTA may take an early EHLO for a sign of spam.
+        var isPipelined = hello == "LHLO" && offered.Has("PIPELINING");
+        await (isPipelined ? SayHelloAsync(store, hello, leg, cancellationToken) : store.FlushAsync(cancellationToken));
         var reply = (await ReadAsync(store, cancellationToken)).Value?.Reply;
 
         // Servers that follow the first version of XCLIENT answer 250, and send no greeting.
@@ -106,7 +110,11 @@ internal static class SmtpStoreOpening
             return Fault(reply, "XCLIENT", leg, hello);
         }
 
-        await SayHelloAsync(store, hello, leg, cancellationToken);
+        if (!isPipelined)
+        {
+            await SayHelloAsync(store, hello, leg, cancellationToken);
+        }
+
         return OffersOf((await ReadAsync(store, cancellationToken)).Value, leg, hello);
     }
 

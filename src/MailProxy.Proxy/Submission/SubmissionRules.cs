@@ -8,6 +8,9 @@ internal sealed class SubmissionRules(DirectoryUser user, SessionContext session
 {
     private readonly SubmissionOptions _options = services.Settings.Submission;
 
+    /// <summary>The most recipients of one message.</summary>
+    public int MaxRecipients => _options.Recipients > 0 ? _options.Recipients : int.MaxValue;
+
     /// <summary>Checks the sender of a message, and counts the message. Returns the reply if the sender is refused, otherwise null.</summary>
     public async ValueTask<RelayReply?> JudgeSenderAsync(string sender)
     {
@@ -21,19 +24,28 @@ internal sealed class SubmissionRules(DirectoryUser user, SessionContext session
         return await RefuseAsync(failure);
     }
 
-    /// <summary>Checks and counts a recipient. Returns the reply if the recipient is refused, otherwise null.</summary>
-    public async ValueTask<RelayReply?> JudgeRecipientAsync(int present)
+    /// <summary>Counts the recipients, and refuses those beyond a limit. The group must be one recipient, or fit into <see cref="MaxRecipients"/>.</summary>
+    /// <param name="present">The number of recipients that the message already has.</param>
+    public async ValueTask JudgeRecipientsAsync(List<Recipient> group, int present)
     {
-        if (_options.Recipients > 0 && present >= _options.Recipients)
+        if (present >= MaxRecipients)
         {
-            return new(452, "4.5.3 Too many recipients.");
+            group.ForEach(static recipient => recipient.Refuse(new(452, "4.5.3 Too many recipients.")));
+            return;
         }
 
-        return await services.Rates.TakeAsync(SubmissionCount.Recipients, user.Name, _options.RecipientsPerHour)
-            ? null
-            : await RefuseAsync(
-                (ProxyFailure.SubmissionLimited,
-                    $"{_options.RecipientsPerHour} recipients within an hour (Submission:{nameof(SubmissionOptions.RecipientsPerHour)})"));
+        // Redis gets these requests on one connection, and so counts them in order.
+        var areAllowed = await Task.WhenAll(
+            group.Select(_ => services.Rates.TakeAsync(SubmissionCount.Recipients, user.Name, _options.RecipientsPerHour).AsTask()));
+        await session.Connection.ReturnHomeAsync();
+        for (var i = 0; i < group.Count; i++)
+        {
+            if (!areAllowed[i])
+            {
+                var detail = $"{_options.RecipientsPerHour} recipients within an hour (Submission:{nameof(SubmissionOptions.RecipientsPerHour)})";
+                group[i].Refuse((await RefuseAsync((ProxyFailure.SubmissionLimited, detail)))!);
+            }
+        }
     }
 
     private async ValueTask<(ProxyFailure Failure, string Detail)?> MayUseAsync(string sender)

@@ -96,6 +96,7 @@ public abstract class PipelinedRecipientsSuite(RigTransport on)
 
         // The first store does not answer until the second is done.
         await accepted[0].ExpectAsync("RSET");
+        await accepted[0].ExpectAsync("MAIL FROM:<me@example.net>");
         await accepted[1].ExpectAsync("RSET");
         await accepted[1].SendLineAsync("250 OK");
         await accepted[1].ExpectAsync("MAIL FROM:<me@example.net>");

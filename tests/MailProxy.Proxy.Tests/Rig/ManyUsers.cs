@@ -13,8 +13,8 @@ internal sealed class ManyUsers(int stores) : IUserDirectory
     /// <summary>The number of a user's store, counted from 1.</summary>
     public int StoreOf(int number) => (number % stores) + 1;
 
-    public ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken) =>
-        throw new InvalidOperationException("Nobody logs in here.");
+    public async ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken) =>
+        new(AuthenticationOutcome.Authenticated, (await LookUpAsync(request.AuthenticationId, cancellationToken)).Users[0]);
 
     public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken)
     {
