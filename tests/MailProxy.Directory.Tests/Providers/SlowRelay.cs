@@ -13,6 +13,7 @@ internal sealed class SlowRelay : IAsyncDisposable
     private readonly int _port;
     private volatile TaskCompletionSource _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _connections;
+    private int _requests;
 
     public SlowRelay(int port)
     {
@@ -34,6 +35,9 @@ internal sealed class SlowRelay : IAsyncDisposable
 
     /// <summary>The number of accepted connections.</summary>
     public int Connections => Volatile.Read(ref _connections);
+
+    /// <summary>In how many pieces the clients' bytes have come.</summary>
+    public int Requests => Volatile.Read(ref _requests);
 
     /// <summary>Holds back all further answers.</summary>
     public void Hold() => _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -94,6 +98,10 @@ internal sealed class SlowRelay : IAsyncDisposable
                 if (isAnswer)
                 {
                     await _open.Task.WaitAsync(_end.Token);
+                }
+                else
+                {
+                    Interlocked.Increment(ref _requests);
                 }
 
                 var allowed = count;

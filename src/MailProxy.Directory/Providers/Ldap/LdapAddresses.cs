@@ -8,39 +8,50 @@ internal sealed class LdapAddresses(LdapDirectoryOptions options, LdapQueries qu
 
     private readonly ConcurrentLru<string, string> _warnings = new(Warned);
 
-    public LookupResult LookUp(LdapName name, Deadline deadline)
+    /// <summary>
+    /// Each step of the enumeration asks the directory, and gives null. The last gives the result. A large group takes
+    /// many steps, between which the thread can serve logins.
+    /// </summary>
+    public IEnumerable<LookupResult?> LookUp(LdapName name, Deadline deadline)
     {
         foreach (var (form, how) in name.Forms(delimiters))
         {
-            if (Exactly(form, deadline) is { } found)
+            var entries = queries.FindAddress(form, deadline);
+            if (entries.Count == 0)
             {
-                return how.Length == 0 ? found : found with { Detail = found.Detail + how };
+                continue;
             }
+
+            // In a foreign domain, the entry is a contact: its address is in the directory, but its mailbox is hosted by another mail service.
+            var found = NotOurs(form);
+            if (domains.IsOurs(form, deadline))
+            {
+                var everybody = new LdapExpansion(form, options, queries, domains, delimiters, deadline);
+                everybody.Begin(entries);
+                while (!everybody.IsComplete)
+                {
+                    everybody.Step();
+                    if (!everybody.IsComplete)
+                    {
+                        yield return null;
+                    }
+                }
+
+                found = ResultOf(form, entries, everybody);
+            }
+
+            yield return how.Length == 0 ? found : found with { Detail = found.Detail + how };
+            yield break;
         }
 
         // The domain is looked up last. This usually saves a lookup, because most addresses are found above.
-        return domains.IsOurs(name, deadline) ? new LookupResult(LookupOutcome.NoSuchUser, [], "no entry has this address") : NotOurs(name);
+        yield return domains.IsOurs(name, deadline) ? new LookupResult(LookupOutcome.NoSuchUser, [], "no entry has this address") : NotOurs(name);
     }
 
     private static LookupResult NotOurs(LdapName name) => new(LookupOutcome.NotOurDomain, [], $"the directory does not have the domain {name.Domain}");
 
-    /// <returns>Null if no entry has exactly this address.</returns>
-    private LookupResult? Exactly(LdapName name, Deadline deadline)
+    private LookupResult ResultOf(LdapName name, IReadOnlyList<LdapEntry> entries, LdapExpansion everybody)
     {
-        var entries = queries.FindAddress(name, deadline);
-        if (entries.Count == 0)
-        {
-            return null;
-        }
-
-        if (!domains.IsOurs(name, deadline))
-        {
-            // The entry is a contact: its address is in the directory, but its mailbox is hosted by another mail service.
-            return NotOurs(name);
-        }
-
-        var everybody = new LdapExpansion(name, options, queries, domains, delimiters, deadline);
-        everybody.Run(entries);
         var (users, elsewhere) = (everybody.Users, everybody.Elsewhere);
         if (everybody.IsGroup && everybody.Nobody.Count > 0)
         {

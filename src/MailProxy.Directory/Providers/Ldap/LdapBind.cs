@@ -6,10 +6,6 @@ namespace MailProxy.Directory.Providers.Ldap;
 /// </summary>
 internal static class LdapBind
 {
-    // Constants of ldap.h.
-    private const int OptionDiagnostic = 0x0032;
-    private const int All = 1;
-
     // The control "password expired" (draft-vchu-ldap-pwd-policy), which 389 Directory Server sends after a login with an expired password.
     private const string ExpiredOid = "2.16.840.1.113730.3.4.4";
 
@@ -25,11 +21,12 @@ internal static class LdapBind
         var handle = LdapSocket.HandleOf(connection);
         var octets = Encoding.UTF8.GetBytes(password);
         var pinned = GCHandle.Alloc(octets, GCHandleType.Pinned);
+        var what = $"cannot bind as {dn}";
         int id;
         try
         {
-            var credentials = new Octets { Length = octets.Length, Start = pinned.AddrOfPinnedObject() };
-            Check(handle, SaslBind(handle, dn, 0, ref credentials, Request, 0, out id), dn);
+            var credentials = new LdapResults.Octets { Length = octets.Length, Start = pinned.AddrOfPinnedObject() };
+            LdapResults.Check(handle, SaslBind(handle, dn, 0, ref credentials, Request, 0, out id), what);
         }
         finally
         {
@@ -37,31 +34,21 @@ internal static class LdapBind
             pinned.Free();
         }
 
-        var time = LibLdap.TimeValue.Of(limit);
-        switch (Result(handle, id, All, ref time, out var message))
-        {
-            case 0:
-                throw new LdapFaultException(LdapFault.TimedOut, $"cannot bind as {dn}: no answer in time");
-            case < 0:
-                Check(handle, LibLdap.ResultOf(handle) is var fault and not 0 ? fault : LdapFaults.ServerDown, dn);
-                break;
-        }
-
-        Check(handle, ParseResult(handle, message, out var code, 0, out var text, 0, out var controls, free: 1), dn);
+        var message = LdapResults.Await(handle, id, limit, what);
+        LdapResults.Check(handle, LdapResults.Parse(handle, message, out var code, 0, out var text, 0, out var controls, free: 1), what);
         try
         {
-            return Read(code, text, controls);
+            return Read(code, LdapResults.TakeText(text), controls);
         }
         finally
         {
-            FreeControls(controls);
-            FreeMemory(text);
+            LdapResults.FreeControls(controls);
         }
     }
 
-    private static BindAnswer Read(int code, nint text, nint controls)
+    private static BindAnswer Read(int code, string text, nint controls)
     {
-        var answer = new BindAnswer(code, Marshal.PtrToStringUTF8(text) ?? "");
+        var answer = new BindAnswer(code, text);
         for (var at = controls; at != 0 && Marshal.ReadIntPtr(at) is var one and not 0; at += nint.Size)
         {
             var control = Marshal.PtrToStructure<Control>(one);
@@ -81,24 +68,6 @@ internal static class LdapBind
         return answer;
     }
 
-    // Throws an exception if libldap itself has failed, for example because of the connection, TLS or memory.
-    private static void Check(nint handle, int code, string dn)
-    {
-        if (code == 0)
-        {
-            return;
-        }
-
-        var why = Marshal.PtrToStringUTF8(ErrorText(code));
-        if (GetOption(handle, OptionDiagnostic, out var more) == 0 && more != 0)
-        {
-            why = $"{why} ({code}: {Marshal.PtrToStringUTF8(more)})";
-            FreeMemory(more);
-        }
-
-        throw new LdapFaultException(LdapFaults.IsTimeOut(code) ? LdapFault.TimedOut : LdapFault.Unreachable, $"cannot bind as {dn}: {why}");
-    }
-
     private static nint PolicyRequest()
     {
         var control = Marshal.AllocHGlobal(Marshal.SizeOf<Control>());
@@ -111,40 +80,15 @@ internal static class LdapBind
 
     [DllImport(LibLdap.Name, EntryPoint = "ldap_sasl_bind")]
     private static extern int SaslBind(
-        nint handle, [MarshalAs(UnmanagedType.LPUTF8Str)] string dn, nint mechanism, ref Octets credentials, nint controls, nint clientControls, out int id);
-
-    [DllImport(LibLdap.Name, EntryPoint = "ldap_result")]
-    private static extern int Result(nint handle, int id, int all, ref LibLdap.TimeValue limit, out nint message);
-
-    [DllImport(LibLdap.Name, EntryPoint = "ldap_parse_result")]
-    private static extern int ParseResult(nint handle, nint message, out int code, nint matched, out nint text, nint referrals, out nint controls, int free);
-
-    [DllImport(LibLdap.Name, EntryPoint = "ldap_controls_free")]
-    private static extern void FreeControls(nint controls);
-
-    [DllImport(LibLdap.Name, EntryPoint = "ldap_memfree")]
-    private static extern void FreeMemory(nint memory);
-
-    [DllImport(LibLdap.Name, EntryPoint = "ldap_err2string")]
-    private static extern nint ErrorText(int code);
-
-    [DllImport(LibLdap.Name, EntryPoint = "ldap_get_option")]
-    private static extern int GetOption(nint handle, int option, out nint value);
-
-    // The C type "struct berval".
-    [StructLayout(LayoutKind.Sequential)]
-    private struct Octets
-    {
-        public nint Length;
-        public nint Start;
-    }
+        nint handle, [MarshalAs(UnmanagedType.LPUTF8Str)] string dn, nint mechanism, ref LdapResults.Octets credentials, nint controls,
+        nint clientControls, out int id);
 
     // The C type "struct ldapcontrol".
     [StructLayout(LayoutKind.Sequential)]
     private struct Control
     {
         public nint Oid;
-        public Octets Value;
+        public LdapResults.Octets Value;
         public byte IsCritical;
     }
 }

@@ -158,7 +158,7 @@ public sealed class LdapDirectoryOptions
     /// Maximum number of members of one alias, including the members of nested aliases. The same limit applies to the values of one attribute. Mail for a
     /// larger alias is deferred.
     /// </summary>
-    /// <remarks>Each member costs one search of the directory. 5,000 searches take a second or two, which is within the setting Budget.</remarks>
+    /// <remarks>Each member costs one search, and 64 searches share a round trip. So 5,000 members at a server 30 ms away fit into Budget.</remarks>
     [Range(1, 100_000)]
     public int Members { get; set; } = 5000;
 

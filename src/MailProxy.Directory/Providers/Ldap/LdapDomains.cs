@@ -20,7 +20,19 @@ internal sealed class LdapDomains(LdapDirectoryOptions options, LdapQueries quer
     public bool MayBeOurs(LdapName name) => name.Domain.Length == 0 || _listed.Count == 0 || options.DomainFilter.Length > 0 || _listed.Contains(name.Domain);
 
     /// <summary>Returns true if the domain is local. The directory is asked if necessary. A name without a domain counts as local.</summary>
-    public bool IsOurs(LdapName name, Deadline deadline)
+    public bool IsOurs(LdapName name, Deadline deadline) => Recall(name) ?? Ask([name], deadline)[0];
+
+    /// <summary>Asks for all these domains together, so that <see cref="IsOurs"/> finds them in the cache.</summary>
+    public void Prefetch(IEnumerable<LdapName> names, Deadline deadline)
+    {
+        if (options.DomainFilter.Length > 0)
+        {
+            Ask([.. names.DistinctBy(name => name.Domain).Where(name => Recall(name) is null)], deadline);
+        }
+    }
+
+    // Returns null if the directory must be asked.
+    private bool? Recall(LdapName name)
     {
         if (name.Domain.Length == 0 || _listed.Contains(name.Domain))
         {
@@ -32,13 +44,17 @@ internal sealed class LdapDomains(LdapDirectoryOptions options, LdapQueries quer
             return false;
         }
 
-        if (_asked.TryGet(name.Domain, out var known) && time.GetElapsedTime(known.At) < Memory)
+        return _asked.TryGet(name.Domain, out var known) && time.GetElapsedTime(known.At) < Memory ? known.IsOurs : null;
+    }
+
+    private bool[] Ask(List<LdapName> names, Deadline deadline)
+    {
+        var areOurs = Array.ConvertAll(queries.FindEach(names.ConvertAll(queries.ForDomain), deadline), entries => entries.Count > 0);
+        foreach (var (name, isOurs) in names.Zip(areOurs))
         {
-            return known.IsOurs;
+            _asked.AddOrUpdate(name.Domain, (isOurs, time.GetTimestamp()));
         }
 
-        var isOurs = queries.IsDomain(name, deadline) == true;
-        _asked.AddOrUpdate(name.Domain, (isOurs, time.GetTimestamp()));
-        return isOurs;
+        return areOurs;
     }
 }

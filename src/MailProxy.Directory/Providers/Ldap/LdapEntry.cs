@@ -12,11 +12,17 @@ internal sealed record LdapEntry(string Dn, IReadOnlyDictionary<string, string[]
 
     public static LdapEntry From(SearchResultEntry entry)
     {
+        string[] ValuesOf(string name) =>
+            [.. entry.Attributes[name].GetValues(typeof(byte[])).Select(octets => Encoding.UTF8.GetString((byte[])octets))];
+        return From(entry.DistinguishedName, entry.Attributes.AttributeNames.Cast<string>().Select(name => (name, ValuesOf(name))));
+    }
+
+    public static LdapEntry From(string dn, IEnumerable<(string Name, string[] Values)> attributes)
+    {
         var values = new Dictionary<string, string[]>(StringComparer.OrdinalIgnoreCase);
         Dictionary<string, int>? unread = null;
-        foreach (string name in entry.Attributes.AttributeNames)
+        foreach (var (name, these) in attributes)
         {
-            string[] these = [.. entry.Attributes[name].GetValues(typeof(byte[])).Select(octets => Encoding.UTF8.GetString((byte[])octets))];
             if (!ValueRange.TryParse(name, out var range))
             {
                 // A server may return an attribute twice: as "member;range=0-1499" with a part of the values, and as "member" with no values. Append instead of
@@ -32,7 +38,7 @@ internal sealed record LdapEntry(string Dn, IReadOnlyDictionary<string, string[]
             }
         }
 
-        var read = new LdapEntry(entry.DistinguishedName, values);
+        var read = new LdapEntry(dn, values);
         return unread is null ? read : read with { Unread = unread };
     }
 

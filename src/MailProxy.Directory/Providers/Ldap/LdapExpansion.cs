@@ -26,42 +26,64 @@ internal sealed partial class LdapExpansion(
 
     public bool IsGroup { get; private set; }
 
-    /// <summary>Finds the users in these entries. If an entry is a group, its members are looked up, then the members of these members, and so on.</summary>
-    /// <exception cref="LdapFaultException">The directory did not answer, or there are too many members.</exception>
-    public void Run(IReadOnlyList<LdapEntry> entries)
-    {
-        Add(entries);
-        while (_waiting.TryDequeue(out var member))
-        {
-            if (_seen.Count > options.Members)
-            {
-                throw new LdapFaultException(LdapFault.Unusable, $"{asked.Text} stands for more than {options.Members} members ({nameof(options.Members)})");
-            }
+    /// <summary>False while members wait for <see cref="Step"/>.</summary>
+    public bool IsComplete => _waiting.Count == 0;
 
-            Follow(member);
+    /// <summary>Takes the entries that have the address. The members of a group are left to <see cref="Step"/>.</summary>
+    /// <exception cref="LdapFaultException">The directory did not answer.</exception>
+    public void Begin(IReadOnlyList<LdapEntry> entries) => Add(entries);
+
+    /// <summary>Looks up the next members together. If one is a group, its own members wait for a later step.</summary>
+    /// <exception cref="LdapFaultException">The directory did not answer, or there are too many members.</exception>
+    public void Step()
+    {
+        // The address itself is no member.
+        if (_seen.Count - 1 > options.Members)
+        {
+            throw new LdapFaultException(LdapFault.Unusable, $"{asked.Text} stands for more than {options.Members} members ({nameof(options.Members)})");
+        }
+
+        List<string> members = [];
+        while (members.Count < LdapSearch.MaxPipelined && _waiting.TryDequeue(out var member))
+        {
+            members.Add(member);
+        }
+
+        domains.Prefetch(NamesOf(members.Where(member => !IsDn().IsMatch(member))), deadline);
+        var questions = members.ConvertAll(SearchesFor);
+        var answers = queries.FindEach(questions.ConvertAll(question => question ?? []), deadline);
+        var entries = answers.SelectMany(found => found);
+        domains.Prefetch(NamesOf(entries.SelectMany(entry => entry[options.Name].Concat(entry[AccountReader.Mail]))), deadline);
+        for (var i = 0; i < members.Count; i++)
+        {
+            if (questions[i] is null)
+            {
+                Send(members[i]);
+            }
+            else
+            {
+                Add(answers[i], members[i]);
+            }
         }
     }
 
-    private void Follow(string member)
+    private IEnumerable<LdapName> NamesOf(IEnumerable<string> addresses) =>
+        addresses.Select(address => LdapName.Parse(address, options.DefaultDomain)).OfType<LdapName>();
+
+    // Returns null for an address in another domain.
+    private LdapSearch[]? SearchesFor(string member)
     {
         if (IsDn().IsMatch(member))
         {
-            Add(queries.FindEntry(member, deadline) is { } entry ? [entry] : [], member);
-            return;
+            return queries.ForEntry(member);
         }
 
         if (LdapName.Parse(member, options.DefaultDomain) is not { } address)
         {
-            _nobody.Add(member);
+            return [];
         }
-        else if (!domains.IsOurs(address, deadline))
-        {
-            Send(member);
-        }
-        else
-        {
-            Add(address.Forms(delimiters).Select(form => queries.FindAddress(form.Name, deadline)).FirstOrDefault(found => found.Count > 0) ?? [], member);
-        }
+
+        return domains.IsOurs(address, deadline) ? [.. address.Forms(delimiters).SelectMany(form => queries.ForAddress(form.Name))] : null;
     }
 
     private void Add(IReadOnlyList<LdapEntry> found, string? member = null)

@@ -38,9 +38,13 @@ internal static class LdapFaults
 
     /// <param name="answer">The server's answer to a bind. Pass only answers that leave open whether the password is right.</param>
     /// <param name="what">The operation that failed, for the error text.</param>
-    public static LdapFaultException Of(BindAnswer answer, string what) =>
-        new(answer.Code is Busy or Unavailable ? LdapFault.Busy : LdapFault.Refused,
-            $"{what}: {(ResultCode)answer.Code} ({answer.Code}{(answer.Text.Length > 0 ? $": {answer.Text.Trim()}" : "")})");
+    public static LdapFaultException Of(BindAnswer answer, string what) => Of(answer.Code, answer.Text, what);
+
+    /// <param name="code">The server's result code (RFC 4511 4.1.9).</param>
+    /// <param name="text">The server's diagnostic message.</param>
+    public static LdapFaultException Of(int code, string text, string what) =>
+        new(code is Busy or Unavailable ? LdapFault.Busy : LdapFault.Refused,
+            $"{what}: {(ResultCode)code} ({code}{(text.Length > 0 ? $": {text.Trim()}" : "")})");
 
     private static string Text(Exception exception)
     {

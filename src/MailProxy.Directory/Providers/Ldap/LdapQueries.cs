@@ -24,7 +24,8 @@ internal sealed class LdapQueries
     /// <exception cref="LdapFaultException">The directory did not answer, or several entries have this name.</exception>
     public LdapAccount? FindUser(LdapName name, Deadline deadline)
     {
-        var entries = Search(_options.Base, Scope, _user, name, _reader.OfLogins, deadline).Where(entry => EntryKinds.Of(entry, "") == EntryKind.User).ToList();
+        var found = FindEach([SearchesFor(name, _options.Base, Scope, _user, _reader.OfLogins)], deadline)[0];
+        var entries = found.Where(entry => EntryKinds.Of(entry, "") == EntryKind.User).ToList();
         if (entries.Count > 1)
         {
             throw new LdapFaultException(
@@ -36,23 +37,45 @@ internal sealed class LdapQueries
     }
 
     /// <exception cref="LdapFaultException">The directory did not answer.</exception>
-    public IReadOnlyList<LdapEntry> FindAddress(LdapName name, Deadline deadline) =>
-        Search(_options.Base, Scope, _address, name, _reader.OfAddresses, deadline);
+    public IReadOnlyList<LdapEntry> FindAddress(LdapName name, Deadline deadline) => FindEach([ForAddress(name)], deadline)[0];
 
-    /// <summary>Finds an entry by its distinguished name (DN). Returns null if the entry does not exist.</summary>
+    public LdapSearch[] ForAddress(LdapName name) => SearchesFor(name, _options.Base, Scope, _address, _reader.OfAddresses);
+
+    public LdapSearch[] ForEntry(string dn) => [LdapSearch.OfEntry(dn, _reader.OfAddresses)];
+
+    /// <summary>Returns no search if the settings have no filter for domains.</summary>
+    public LdapSearch[] ForDomain(LdapName name)
+    {
+        var below = _options.DomainBase.Length > 0 ? _options.DomainBase : _options.Base;
+        return _domain is null ? [] : SearchesFor(name, below, SearchScope.Subtree, _domain, [AccountReader.ObjectClass]);
+    }
+
+    /// <summary>Answers several questions together. The searches of a question are tried in order, until one finds entries.</summary>
     /// <exception cref="LdapFaultException">The directory did not answer.</exception>
-    public LdapEntry? FindEntry(string dn, Deadline deadline) =>
-        Search(dn, SearchScope.Base, "(objectClass=*)", _reader.OfAddresses, deadline, mayLack: true) is [var entry, ..] ? entry : null;
+    public IReadOnlyList<LdapEntry>[] FindEach(IReadOnlyList<LdapSearch[]> questions, Deadline deadline)
+    {
+        var answers = new IReadOnlyList<LdapEntry>[questions.Count];
+        Array.Fill(answers, []);
+        for (var round = 0; ; round++)
+        {
+            var open = Enumerable.Range(0, questions.Count).Where(i => answers[i].Count == 0 && round < questions[i].Length).ToList();
+            if (open.Count == 0)
+            {
+                return answers;
+            }
+
+            foreach (var some in open.Chunk(LdapSearch.MaxPipelined))
+            {
+                var found = Ask([.. some.Select(i => questions[i][round])], deadline);
+                foreach (var (i, entries) in some.Zip(found))
+                {
+                    answers[i] = entries.ConvertAll(entry => Complete(entry, deadline));
+                }
+            }
+        }
+    }
 
     public LdapAccount? Read(LdapEntry entry) => _reader.Read(entry);
-
-    /// <summary>Returns true if the directory has the domain, or null if the settings have no filter for domains.</summary>
-    /// <exception cref="LdapFaultException">The directory did not answer.</exception>
-    public bool? IsDomain(LdapName name, Deadline deadline) =>
-        _domain is null
-            ? null : Search(
-                _options.DomainBase.Length > 0 ? _options.DomainBase : _options.Base, SearchScope.Subtree, _domain, name, [AccountReader.ObjectClass],
-                deadline).Count > 0;
 
     /// <summary>Checks a user's password by logging in to the LDAP server as that user.</summary>
     /// <param name="password">The password, which must not be empty or contain a NUL.</param>
@@ -74,16 +97,11 @@ internal sealed class LdapQueries
 
     public SearchScope Scope => _options.Scope == LdapScope.OneLevel ? SearchScope.OneLevel : SearchScope.Subtree;
 
-    // Searches for a name. If a name with an international domain is not found, the search is repeated with the domain in Unicode.
-    private IReadOnlyList<LdapEntry> Search(string below, SearchScope scope, FilterTemplate filter, LdapName name, string[] attributes, Deadline deadline) =>
-        Search(below, scope, filter.For(name), attributes, deadline) is var found && (found.Count > 0 || name.InLetters is not { } letters)
-            ? found
-            : Search(below, scope, filter.For(letters), attributes, deadline);
-
-    private IReadOnlyList<LdapEntry> Search(string below, SearchScope scope, string filter, string[] attributes, Deadline deadline, bool mayLack = false)
+    // If a name with an international domain is not found, the search is repeated with the domain in Unicode.
+    private static LdapSearch[] SearchesFor(LdapName name, string below, SearchScope scope, FilterTemplate filter, string[] attributes)
     {
-        var found = Ask(below, scope, filter, attributes, deadline, mayLack);
-        return found.Any(entry => entry.Unread.Count > 0) ? [.. found.Select(entry => Complete(entry, deadline))] : found;
+        var search = new LdapSearch(below, scope, filter.For(name), attributes);
+        return name.InLetters is { } letters ? [search, search with { Filter = filter.For(letters) }] : [search];
     }
 
     // If the server returned only some of an attribute's values, this method fetches the rest. The setting Members limits the number of values.
@@ -99,7 +117,7 @@ internal sealed class LdapQueries
                         LdapFault.Unusable, $"{entry.Dn} has more than {_options.Members} values of '{attribute}' ({nameof(_options.Members)})");
                 }
 
-                var piece = Ask(entry.Dn, SearchScope.Base, "(objectClass=*)", [ValueRange.From(attribute, from)], deadline, mayLack: true);
+                var piece = Ask([LdapSearch.OfEntry(entry.Dn, [ValueRange.From(attribute, from)])], deadline)[0];
                 if (piece is not [{ } rest] || (rest.Unread.TryGetValue(attribute, out var then) && then <= from))
                 {
                     throw new LdapFaultException(LdapFault.Refused, $"{entry.Dn} does not return its values of '{attribute}' from number {from} on");
@@ -113,24 +131,12 @@ internal sealed class LdapQueries
         return entry;
     }
 
-    private IReadOnlyList<LdapEntry> Ask(string below, SearchScope scope, string filter, string[] attributes, Deadline deadline, bool mayLack) =>
-        _servers.Ask(asUser: false, deadline, connection =>
-        {
-            try
-            {
-                var request = new SearchRequest(below, filter, scope, attributes) { SizeLimit = _options.Members, TimeLimit = _timeout };
-                var response = (SearchResponse)connection.SendRequest(request, _timeout);
-                return (IReadOnlyList<LdapEntry>)[.. response.Entries.Cast<SearchResultEntry>().Select(LdapEntry.From)];
-            }
-            catch (DirectoryOperationException exception) when (mayLack && exception.Response?.ResultCode == ResultCode.NoSuchObject)
-            {
-                return [];
-            }
-            catch (DirectoryException exception)
-            {
-                throw LdapFaults.Of(exception, $"cannot search below '{below}'");
-            }
-        });
+    private List<LdapEntry>[] Ask(IReadOnlyList<LdapSearch> searches, Deadline deadline)
+    {
+        // Each answer has its own time limit. A server that needs longer for all of them is not faulty.
+        TimeSpan? limit = searches.Count > 1 ? deadline.AtMost(_options.Budget) + _timeout : null;
+        return _servers.Ask(asUser: false, deadline, connection => LdapSearch.Run(connection, searches, _options.Members, _timeout), limit);
+    }
 
     private static FilterTemplate Template(string text) =>
         FilterTemplate.TryParse(text, out var template, out var error) ? template : throw new ArgumentException(error, nameof(text));

@@ -22,14 +22,14 @@ internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler,
     /// Sends a request. Password checks do not share connections with searches, because a search runs as the service account, and a password check logs in as
     /// the user.
     /// </summary>
-    public T Ask<T>(bool asUser, Deadline deadline, Func<LdapConnection, T> question)
+    public T Ask<T>(bool asUser, Deadline deadline, Func<LdapConnection, T> question, TimeSpan? limit)
     {
         var links = asUser ? _binding : _searching;
         if (links.Take() is { } rested)
         {
             try
             {
-                return On(rested, links, question);
+                return On(rested, links, question, limit);
             }
             catch (LdapFaultException fault) when (fault.Fault == LdapFault.Unreachable && deadline.Remaining > TimeSpan.Zero)
             {
@@ -50,7 +50,7 @@ internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler,
             throw;
         }
 
-        return On(fresh, links, question, judge: true);
+        return On(fresh, links, question, limit, judge: true);
     }
 
     /// <summary>Opens a connection as the service account. It belongs to the caller.</summary>
@@ -76,11 +76,11 @@ internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler,
 
     protected override void OnRestored(bool hadFailed) => LdapLog.Answers(logger, address);
 
-    private T On<T>(LdapLink link, LdapLinks links, Func<LdapConnection, T> question, bool judge = false)
+    private T On<T>(LdapLink link, LdapLinks links, Func<LdapConnection, T> question, TimeSpan? limit, bool judge = false)
     {
         try
         {
-            var answer = link.Call(question);
+            var answer = limit is null ? link.Call(question) : link.Call(question, limit.Value);
             links.Return(link);
             Volatile.Write(ref _slow, 0);
             return answer;

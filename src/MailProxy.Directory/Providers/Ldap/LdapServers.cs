@@ -7,8 +7,9 @@ namespace MailProxy.Directory.Providers.Ldap;
 internal static class LdapServers
 {
     /// <param name="question">The function that sends the request on a connection. If a server fails, the function is called again for the next server.</param>
+    /// <param name="limit">The time limit at one server. Null for the setting Timeout.</param>
     /// <exception cref="LdapFaultException">No server answered. The text of the exception gives the error of each server.</exception>
-    public static T Ask<T>(this ServerSet<LdapServer> servers, bool asUser, Deadline deadline, Func<LdapConnection, T> question)
+    public static T Ask<T>(this ServerSet<LdapServer> servers, bool asUser, Deadline deadline, Func<LdapConnection, T> question, TimeSpan? limit = null)
     {
         var told = new List<string>();
         foreach (var server in servers.All)
@@ -27,7 +28,7 @@ internal static class LdapServers
 
             try
             {
-                return server.Ask(asUser, deadline, question);
+                return server.Ask(asUser, deadline, question, limit);
             }
             catch (LdapFaultException fault)
             {

@@ -107,7 +107,7 @@ public sealed class LdapUserDirectory : IDirectoryProvider
         {
             var parts = Parts;
             return parts.Domains.MayBeOurs(name)
-                ? await AskAsync(deadline => parts.Addresses.LookUp(name, deadline), cancellationToken)
+                ? await LookUpAsync(parts, name, cancellationToken)
                 : new LookupResult(LookupOutcome.NotOurDomain, [], $"{name.Domain} is not one of {nameof(_options.Domains)}");
         }
         catch (LdapFaultException fault)
@@ -347,10 +347,27 @@ public sealed class LdapUserDirectory : IDirectoryProvider
             : new AuthenticationResult(AuthenticationOutcome.Authenticated, other.User, $"{verdict.Detail}, who may act as this user") { Actor = owner.User };
     }
 
-    private async Task<T> AskAsync<T>(Func<Deadline, T> ask, CancellationToken cancellationToken)
+    // Each step waits for a thread anew, so a login waits for at most one step of each large group.
+    private async Task<LookupResult> LookUpAsync(LdapParts parts, LdapName name, CancellationToken cancellationToken)
+    {
+        var deadline = new Deadline(_time, _options.Budget);
+        var steps = parts.Addresses.LookUp(name, deadline).GetEnumerator();
+        while (true)
+        {
+            if (await AskAsync(_ => steps.MoveNext() ? steps.Current : null, deadline, cancellationToken) is { } result)
+            {
+                return result;
+            }
+        }
+    }
+
+    private Task<T> AskAsync<T>(Func<Deadline, T> ask, CancellationToken cancellationToken) =>
+        AskAsync(ask, new Deadline(_time, _options.Budget), cancellationToken);
+
+    private async Task<T> AskAsync<T>(Func<Deadline, T> ask, Deadline deadline, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var question = new LdapRequest<T>(ask, new Deadline(_time, _options.Budget));
+        var question = new LdapRequest<T>(ask, deadline);
         if (!Parts.Workers.TryAdd(question.Run))
         {
             throw new LdapFaultException(LdapFault.TimedOut, $"{_options.Waiting} requests are waiting already ({nameof(_options.Waiting)})");
@@ -358,7 +375,7 @@ public sealed class LdapUserDirectory : IDirectoryProvider
 
         try
         {
-            return await question.Answer.WaitAsync(_options.Budget, _time, cancellationToken);
+            return await question.Answer.WaitAsync(deadline.AtMost(_options.Budget), _time, cancellationToken);
         }
         catch (TimeoutException)
         {

@@ -26,6 +26,7 @@ internal static class LibLdap
     private enum Option
     {
         Descriptor = 0x0001,
+        Dereference = 0x0002,
         ProtocolVersion = 0x0011,
         ResultCode = 0x0031,
         Timeout = 0x5002,
@@ -54,6 +55,9 @@ internal static class LibLdap
             Set(Option.RequireCertificate, Demand);
             Set(Option.TlsMinimum, Tls12);
             Set(Option.ProtocolVersion, 3);
+
+            // Alias entries are never followed, whatever ldap.conf says.
+            Set(Option.Dereference, 0);
 
             // The URL is set here, because StartTLS needs it before the login. .NET's library sets it only when it logs in.
             Check(Option.Uri, SetOption(0, Option.Uri, server.ToString()));

@@ -34,6 +34,9 @@ internal sealed class LdapDouble : IAsyncDisposable
     /// <summary>The users for whom a bind was received. Anonymous binds are not recorded.</summary>
     public List<string> Binds { get; } = [];
 
+    /// <summary>Gets the base of each search. If it returns false, the answer waits until the next one is sent.</summary>
+    public Func<string, bool> Searched { get; set; } = _ => true;
+
     public void Add(string dn, params (string Name, string[] Values)[] attributes) =>
         Entries[dn] = attributes.ToDictionary(one => one.Name, one => one.Values, StringComparer.OrdinalIgnoreCase);
 
@@ -68,9 +71,16 @@ internal sealed class LdapDouble : IAsyncDisposable
             try
             {
                 var stream = client.GetStream();
-                while (await ReadAsync(stream) is { } message && Answer(message) is { Count: > 0 } replies)
+                List<byte[]> unsent = [];
+                while (await ReadAsync(stream) is { } message && Answer(message, out var isDue) is { Count: > 0 } replies)
                 {
-                    await stream.WriteAsync(replies.SelectMany(reply => reply).ToArray(), _end.Token);
+                    // RFC 4511 4.1.1.1 allows any order.
+                    unsent.InsertRange(0, replies);
+                    if (isDue)
+                    {
+                        await stream.WriteAsync(unsent.SelectMany(reply => reply).ToArray(), _end.Token);
+                        unsent.Clear();
+                    }
                 }
             }
             catch (Exception exception) when (exception is OperationCanceledException or IOException)
@@ -95,8 +105,9 @@ internal sealed class LdapDouble : IAsyncDisposable
         return [.. head, .. more, .. body];
     }
 
-    private List<byte[]> Answer(byte[] message)
+    private List<byte[]> Answer(byte[] message, out bool isDue)
     {
+        isDue = true;
         var parts = new AsnReader(message, AsnEncodingRules.BER).ReadSequence();
         parts.TryReadInt32(out var id);
         var tag = parts.PeekTag();
@@ -108,7 +119,7 @@ internal sealed class LdapDouble : IAsyncDisposable
                 var (dn, password) = (Text(bind.ReadOctetString()), Text(bind.ReadOctetString(new Asn1Tag(TagClass.ContextSpecific, 0))));
                 return [Result(id, 1, dn.Length == 0 ? new BindReply(0) : Judge(dn, password))];
             case 3:
-                return [.. Search(id, parts.ReadSequence(tag)), Result(id, 5, new BindReply(0))];
+                return [.. Search(id, parts.ReadSequence(tag), out isDue), Result(id, 5, new BindReply(0))];
             default:
                 return [];
         }
@@ -123,9 +134,10 @@ internal sealed class LdapDouble : IAsyncDisposable
         }
     }
 
-    private List<byte[]> Search(int id, AsnReader search)
+    private List<byte[]> Search(int id, AsnReader search, out bool isDue)
     {
         var below = Text(search.ReadOctetString());
+        isDue = Searched(below);
         var isOne = search.ReadEnumeratedBytes().Span[0] == 0;
         search.ReadEnumeratedBytes();
         search.ReadInteger();

@@ -43,6 +43,45 @@ public sealed class LdapGroupsTests : IAsyncDisposable
         Assert.Equal(count, (await LookUpAsync(directory, "all")).Users.Count);
     }
 
+    [Theory]
+    [InlineData("cn=u{0},dc=example,dc=org", 1)]
+    [InlineData("u{0}@example.org", 1)]
+    [InlineData("u{0}+detail@example.org", 2)]
+    [InlineData("someone@d{0}.example.net", 1)]
+    public async Task A_group_of_the_largest_size_takes_one_round_trip_for_each_64_searches(string member, int searchesForEach)
+    {
+        const int Count = 640;
+        AddUsersAndGroup(Count, member);
+        await using var directory = await StartAsync(options => (options.Members, options.DomainFilter) = (Count, "(dc={domain})"));
+
+        // After the search for the group, the server answers only when it has 64 searches.
+        var searches = -1;
+        _server.Searched = _ => ++searches % 64 == 0;
+        var all = await LookUpAsync(directory, "all");
+
+        Assert.Equal((Count, Count * searchesForEach), (all.Users.Count + all.Elsewhere.Count, searches));
+    }
+
+    [Fact]
+    public async Task A_login_does_not_wait_for_a_large_group()
+    {
+        AddUsersAndGroup(640, "cn=u{0},dc=example,dc=org");
+        await using var directory = await StartAsync();
+        List<string> bases = [];
+        Task<AuthenticationResult>? login = null;
+        _server.Searched = below =>
+        {
+            bases.Add(below);
+            login ??= directory.LoginAsync("alice@example.org", "secret");
+            return true;
+        };
+
+        Assert.Equal(640, (await LookUpAsync(directory, "all")).Users.Count);
+
+        Assert.Equal(AuthenticationOutcome.Authenticated, (await login!).Outcome);
+        Assert.Equal(1 + 64, bases.LastIndexOf(Base));
+    }
+
     [Fact]
     public async Task A_group_with_too_many_members_is_a_temporary_fault()
     {
@@ -149,6 +188,13 @@ public sealed class LdapGroupsTests : IAsyncDisposable
         Assert.Equal("imap", (await schema.LoginAsync("a@example.org", "secret")).User!.Attributes["protocols"]);
         Assert.Equal("10.0.0.0/8", (await own.LoginAsync("b@example.org", "secret")).User!.Attributes["allow_nets"]);
         Assert.Equal("imap", (await own.LoginAsync("b@example.org", "secret")).User!.Attributes["protocols"]);
+    }
+
+    private void AddUsersAndGroup(int count, string member)
+    {
+        var numbers = Enumerable.Range(0, count).Select(number => number.ToString(CultureInfo.InvariantCulture)).ToList();
+        numbers.ForEach(number => _server.Add($"cn=u{number},{Base}", ("mail", [$"u{number}@example.org"])));
+        Group("all", [.. numbers.Select(number => member.Replace("{0}", number, StringComparison.Ordinal))]);
     }
 
     private void Group(string name, params string[] members) =>
