@@ -10,9 +10,20 @@ internal interface ISqlDatabase : IAsyncDisposable
     string? Notice => null;
 
     Task<SqlAnswer> AskAsync(SqlQuery query, SqlArguments arguments, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Runs a query once for each of the arguments, in one round trip. Returns null if that fails or saves nothing.
+    /// A failure does not count against the server, because many queries take longer than one.
+    /// </summary>
+    Task<IReadOnlyList<SqlRows>?> TryAskEachAsync(SqlQuery query, IReadOnlyList<SqlArguments> each, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<SqlRows>?>(null);
 }
 
-internal sealed record SqlAnswer(SqlRows? Rows, SqlFault? Fault)
+/// <param name="Results">The rows of each run of the query. Empty after a fault.</param>
+internal sealed record SqlAnswer(IReadOnlyList<SqlRows> Results, SqlFault? Fault)
 {
-    public static SqlAnswer Of(SqlFault fault) => new(null, fault);
+    /// <summary>The rows of the first run, or null after a fault.</summary>
+    public SqlRows? Rows => Results.Count > 0 ? Results[0] : null;
+
+    public static SqlAnswer Of(SqlFault fault) => new([], fault);
 }

@@ -6,9 +6,9 @@ internal interface ISqlHost : IAsyncDisposable
     /// <summary>The server's name for log lines and messages, such as <c>PostgreSQL at db1.example.org</c>.</summary>
     string Name { get; }
 
-    /// <summary>Runs a query. The method throws only when the caller cancels it.</summary>
+    /// <summary>Runs a query once for each of the arguments, in one round trip. The method throws only when the caller cancels it.</summary>
     /// <param name="isPicky">True if the server must have the configured role, such as primary or standby.</param>
-    Task<SqlReply> AskAsync(SqlQuery query, SqlArguments arguments, bool isPicky, TimeSpan patience, CancellationToken cancellationToken);
+    Task<SqlReply> AskAsync(SqlQuery query, IReadOnlyList<SqlArguments> each, bool isPicky, TimeSpan patience, CancellationToken cancellationToken);
 }
 
 internal readonly record struct SqlReply(SqlAnswer Answer, SqlReplyKind Kind = SqlReplyKind.Final)

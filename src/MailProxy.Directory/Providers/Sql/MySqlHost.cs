@@ -14,11 +14,12 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
 
     public string Name => $"MySQL at {Address}";
 
-    public async Task<SqlReply> AskAsync(SqlQuery query, SqlArguments arguments, bool isPicky, TimeSpan patience, CancellationToken cancellationToken)
+    public async Task<SqlReply> AskAsync(
+        SqlQuery query, IReadOnlyList<SqlArguments> each, bool isPicky, TimeSpan patience, CancellationToken cancellationToken)
     {
         try
         {
-            var answer = await Task.Run(() => WorkAsync(query, arguments, patience), CancellationToken.None).WaitAsync(patience, time, cancellationToken);
+            var answer = await Task.Run(() => WorkAsync(query, each, patience), CancellationToken.None).WaitAsync(patience, time, cancellationToken);
             return new SqlReply(answer, answer.Fault is { IsOfQuestion: false } ? SqlReplyKind.IsAway : SqlReplyKind.Final);
         }
         catch (TimeoutException)
@@ -49,7 +50,7 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
     };
 
     // Never throws, because the caller may have stopped waiting for the result.
-    private async Task<SqlAnswer> WorkAsync(SqlQuery query, SqlArguments arguments, TimeSpan patience)
+    private async Task<SqlAnswer> WorkAsync(SqlQuery query, IReadOnlyList<SqlArguments> each, TimeSpan patience)
     {
         try
         {
@@ -64,7 +65,7 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
             {
                 // MySqlConnector has no time limit for a login over TLS or for preparing a query, and no way to end them. Such a connection loses its place
                 // when the library's limits for connecting and for a query would both have passed.
-                var asking = ConnectAndQueryAsync(query, arguments, mayRepeat: true, given.Token);
+                var asking = ConnectAndQueryAsync(query, each, mayRepeat: true, given.Token);
                 asking.IgnoreLateFault();
                 return await asking.WaitAsync(_longest, time);
             }
@@ -80,21 +81,21 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
         }
     }
 
-    private async Task<SqlAnswer> ConnectAndQueryAsync(SqlQuery query, SqlArguments arguments, bool mayRepeat, CancellationToken cancellationToken)
+    private async Task<SqlAnswer> ConnectAndQueryAsync(SqlQuery query, IReadOnlyList<SqlArguments> each, bool mayRepeat, CancellationToken cancellationToken)
     {
         await using var connection = new MySqlConnection(_connectionString);
         connection.ProvidePasswordCallback = options.PasswordFile.Length == 0 ? null : _ => PasswordFile.Read(options.PasswordFile);
         await connection.OpenAsync(cancellationToken);
         try
         {
-            return await QueryAsync(connection, query, arguments);
+            return await (each.Count > 1 ? QueryEachAsync(connection, query, each) : QueryAsync(connection, query, each[0]));
         }
-        catch (MySqlException exception) when (MySqlFault.IsAboutCharacters(exception))
+        catch (MySqlException exception) when (each.Count == 1 && MySqlFault.IsAboutCharacters(exception))
         {
             // The name has characters that the table's character set lacks, so no row can match. The empty result still needs the query's columns, so the query
             // is run again with a dummy name.
             return await QueryAsync(connection, query, SqlArguments.Probe) is var nobody && nobody.Rows is { } rows
-                ? nobody with { Rows = rows with { Values = [] } }
+                ? nobody with { Results = [rows with { Values = [] }] }
                 : nobody;
         }
         catch (Exception) when (mayRepeat && !cancellationToken.IsCancellationRequested)
@@ -110,7 +111,7 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
             await connection.CloseAsync();
         }
 
-        return await ConnectAndQueryAsync(query, arguments, mayRepeat: false, cancellationToken);
+        return await ConnectAndQueryAsync(query, each, mayRepeat: false, cancellationToken);
     }
 
     // SQL injection is not possible: the query text comes from the settings, and user input is passed as parameters. No cancellation token is needed, because
@@ -119,19 +120,46 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
     private async Task<SqlAnswer> QueryAsync(MySqlConnection connection, SqlQuery query, SqlArguments arguments)
     {
         await using var command = new MySqlCommand(query.Text, connection);
-        foreach (var parameter in query.Parameters.Distinct(StringComparer.OrdinalIgnoreCase))
-        {
-            command.Parameters.Add(new MySqlParameter(parameter, MySqlDbType.VarChar) { Value = arguments[parameter] });
-        }
-
+        AddParameters(command.Parameters, query, arguments);
         if (options.Prepare)
         {
             await command.PrepareAsync();
         }
 
         await using var reader = await command.ExecuteReaderAsync();
+        return await ReadAsync(reader, query);
+    }
+
+    // A prepared batch would take a round trip for each command. MySqlConnector treats a batch as prepared if the connection has prepared the same text for a
+    // single lookup, so the batch's text differs by a leading space.
+    [SuppressMessage("Security", "CA2100:Review SQL queries for security vulnerabilities", Justification = "The query is configuration; see SqlQuery.")]
+    private async Task<SqlAnswer> QueryEachAsync(MySqlConnection connection, SqlQuery query, IReadOnlyList<SqlArguments> each)
+    {
+        await using var batch = new MySqlBatch(connection);
+        foreach (var arguments in each)
+        {
+            var command = new MySqlBatchCommand(" " + query.Text);
+            AddParameters(command.Parameters, query, arguments);
+            batch.BatchCommands.Add(command);
+        }
+
+        await using var reader = await batch.ExecuteReaderAsync();
+        return await ReadAsync(reader, query);
+    }
+
+    private static void AddParameters(MySqlParameterCollection parameters, SqlQuery query, SqlArguments arguments)
+    {
+        foreach (var parameter in query.Parameters.Distinct(StringComparer.OrdinalIgnoreCase))
+        {
+            parameters.Add(new MySqlParameter(parameter, MySqlDbType.VarChar) { Value = arguments[parameter] });
+        }
+    }
+
+    private async Task<SqlAnswer> ReadAsync(MySqlDataReader reader, SqlQuery query)
+    {
+        static SqlRows PlainRows(SqlRows rows) => rows with { Values = [.. rows.Values.Select(row => row.Select(Plain).ToArray())] };
         var answer = await SqlReading.ReadAsync(reader, query, Name, CancellationToken.None);
-        return answer.Rows is { } rows ? answer with { Rows = rows with { Values = [.. rows.Values.Select(row => row.Select(Plain).ToArray())] } } : answer;
+        return answer with { Results = [.. answer.Results.Select(PlainRows)] };
     }
 
     private SqlAnswer TimedOut(SqlQuery query, TimeSpan patience) =>

@@ -32,10 +32,11 @@ internal sealed class PostgresHost : ISqlHost
 
     public string Name { get; }
 
-    public async Task<SqlReply> AskAsync(SqlQuery query, SqlArguments arguments, bool isPicky, TimeSpan patience, CancellationToken cancellationToken)
+    public async Task<SqlReply> AskAsync(
+        SqlQuery query, IReadOnlyList<SqlArguments> each, bool isPicky, TimeSpan patience, CancellationToken cancellationToken)
     {
         // The query runs on the thread pool, because the lookup of the host name can block a thread. Other connections may need the caller's thread.
-        var work = Task.Run(() => WorkAsync(query, arguments, isPicky, patience, cancellationToken), CancellationToken.None);
+        var work = Task.Run(() => WorkAsync(query, each, isPicky, patience, cancellationToken), CancellationToken.None);
         try
         {
             var reply = await work.WaitAsync(patience, _time, cancellationToken);
@@ -58,7 +59,8 @@ internal sealed class PostgresHost : ISqlHost
     }
 
     /// <summary>Runs a query. The method never throws, because the caller may have stopped waiting for the result.</summary>
-    private async Task<SqlReply> WorkAsync(SqlQuery query, SqlArguments arguments, bool isPicky, TimeSpan patience, CancellationToken cancellationToken)
+    private async Task<SqlReply> WorkAsync(
+        SqlQuery query, IReadOnlyList<SqlArguments> each, bool isPicky, TimeSpan patience, CancellationToken cancellationToken)
     {
         try
         {
@@ -71,7 +73,7 @@ internal sealed class PostgresHost : ISqlHost
 
             try
             {
-                return await AttemptAsync(query, arguments, isPicky, given.Token);
+                return await AttemptAsync(query, each, isPicky, given.Token);
             }
             finally
             {
@@ -88,7 +90,7 @@ internal sealed class PostgresHost : ISqlHost
         }
     }
 
-    private async Task<SqlReply> AttemptAsync(SqlQuery query, SqlArguments arguments, bool isPicky, CancellationToken cancellationToken)
+    private async Task<SqlReply> AttemptAsync(SqlQuery query, IReadOnlyList<SqlArguments> each, bool isPicky, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -98,7 +100,7 @@ internal sealed class PostgresHost : ISqlHost
                 connection = await OpenAsync(cancellationToken);
                 return isPicky && !await _role.SuitsAsync(connection, cancellationToken)
                     ? new SqlReply(SqlAnswer.Of(new SqlFault($"{Name}: is not what Target Session Attributes asks for")), SqlReplyKind.IsOther)
-                    : new SqlReply(await QueryAsync(connection, query, arguments, cancellationToken));
+                    : new SqlReply(await QueryAsync(connection, query, each, cancellationToken));
             }
             catch (NpgsqlException exception) when (attempt < _attempts && IsBroken(connection, exception) && !cancellationToken.IsCancellationRequested)
             {
@@ -129,16 +131,15 @@ internal sealed class PostgresHost : ISqlHost
 
     // SQL injection is not possible: the query text comes from the settings, and user input is passed as parameters.
     [SuppressMessage("Security", "CA2100:Review SQL queries for security vulnerabilities", Justification = "The query is configuration; see SqlQuery.")]
-    private async Task<SqlAnswer> QueryAsync(NpgsqlConnection connection, SqlQuery query, SqlArguments arguments, CancellationToken cancellationToken)
+    private async Task<SqlAnswer> QueryAsync(NpgsqlConnection connection, SqlQuery query, IReadOnlyList<SqlArguments> each, CancellationToken cancellationToken)
     {
-        await using var command = new NpgsqlCommand(query.Text, connection);
-        foreach (var parameter in query.Parameters)
+        if (each.Count > 1)
         {
-            // The value is sent without a type, so that the server uses the type of the compared column. The column may have a type such as text, citext or
-            // inet.
-            command.Parameters.Add(new NpgsqlParameter { ParameterName = parameter, NpgsqlDbType = NpgsqlDbType.Unknown, Value = arguments[parameter] });
+            return await QueryEachAsync(connection, query, each, cancellationToken);
         }
 
+        await using var command = new NpgsqlCommand(query.Text, connection);
+        AddParameters(command.Parameters, query, each[0]);
         if (_prepares)
         {
             // The query is prepared explicitly, once for each connection. Npgsql's automatic preparation is not used, because it closes the connection whenever
@@ -148,6 +149,33 @@ internal sealed class PostgresHost : ISqlHost
 
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);
         return await SqlReading.ReadAsync(reader, query, Name, cancellationToken);
+    }
+
+    [SuppressMessage("Security", "CA2100:Review SQL queries for security vulnerabilities", Justification = "The query is configuration; see SqlQuery.")]
+    private async Task<SqlAnswer> QueryEachAsync(
+        NpgsqlConnection connection, SqlQuery query, IReadOnlyList<SqlArguments> each, CancellationToken cancellationToken)
+    {
+        await using var batch = new NpgsqlBatch(connection);
+        foreach (var arguments in each)
+        {
+            // Npgsql allows no semicolon in a batch.
+            var command = new NpgsqlBatchCommand(query.Text.TrimEnd().TrimEnd(';'));
+            AddParameters(command.Parameters, query, arguments);
+            batch.BatchCommands.Add(command);
+        }
+
+        await using var reader = await batch.ExecuteReaderAsync(cancellationToken);
+        return await SqlReading.ReadAsync(reader, query, Name, cancellationToken);
+    }
+
+    private static void AddParameters(NpgsqlParameterCollection parameters, SqlQuery query, SqlArguments arguments)
+    {
+        foreach (var parameter in query.Parameters)
+        {
+            // The value is sent without a type, so that the server uses the type of the compared column. The column may have a type such as text, citext or
+            // inet.
+            parameters.Add(new NpgsqlParameter { ParameterName = parameter, NpgsqlDbType = NpgsqlDbType.Unknown, Value = arguments[parameter] });
+        }
     }
 
     // Finds out whether the connection goes through a connection pooler, such as pgbouncer. Prepared statements do not work with a pooler, because it can send

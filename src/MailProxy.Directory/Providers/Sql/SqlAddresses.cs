@@ -3,12 +3,12 @@ namespace MailProxy.Directory.Providers.Sql;
 /// <summary>
 /// Finds the users behind mail addresses with the operator's queries. Each address is looked up in the same order as in Postfix: <c>user+detail@domain</c>,
 /// <c>user@domain</c>, <c>@domain</c>. An alias can lead to another alias, so the results are looked up again until nothing new is found.
+/// An object serves one lookup.
 /// </summary>
-internal sealed class SqlAddresses(
-    SqlQueries queries, Func<SqlQuery, SqlArguments, CancellationToken, Task<SqlAnswer>> ask, string delimiters, MissingMembers left)
+internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, string delimiters, MissingMembers left)
 {
     // A random local part that no real mail address has. IsForAllAsync uses it to find out what the AddressQuery returns for unknown addresses.
-    private readonly string _nobody = $"mailproxy-{Guid.NewGuid():N}";
+    private static readonly string Nobody = $"mailproxy-{Guid.NewGuid():N}";
 
     /// <summary>Returns the users and foreign addresses that get the mail for an address.</summary>
     public async Task<LookupResult> LookUpAsync(AddressName name, CancellationToken cancellationToken)
@@ -91,15 +91,15 @@ internal sealed class SqlAddresses(
     // Returns true if the recipients in "found" come from a catch-all. That is the case if the AddressQuery returns the same recipients for a made-up address
     // in the domain. The caller then tries user@domain first, because an existing user@domain must get the mail for user+detail@domain.
     private async Task<bool> IsForAllAsync(AddressName name, IReadOnlyList<SqlMember> found, CancellationToken cancellationToken) =>
-        (await ExactlyAsync(name with { Local = _nobody }, cancellationToken)).Select(member => member.Name).ToHashSet() is { Count: > 0 } everybodys
+        (await ExactlyAsync(name with { Local = Nobody }, cancellationToken)).Select(member => member.Name).ToHashSet() is { Count: > 0 } everybodys
             && everybodys.SetEquals(found.Select(member => member.Name));
 
     private async Task<IReadOnlyList<SqlMember>> ExactlyAsync(AddressName name, CancellationToken cancellationToken)
     {
-        var rows = await RowsAsync(queries.Address, name, cancellationToken);
+        var rows = await known.GetAsync(queries.Address, name, cancellationToken);
         if (rows.Values.Count == 0 && name.InLetters is { } letters)
         {
-            rows = await RowsAsync(queries.Address, letters, cancellationToken);
+            rows = await known.GetAsync(queries.Address, letters, cancellationToken);
         }
 
         var (members, fault) = SqlAnswers.Members(queries.Address, rows);
@@ -112,6 +112,11 @@ internal sealed class SqlAddresses(
     private async Task ExpandAsync(
         AddressName asked, AddressName by, IReadOnlyList<SqlMember> members, SqlExpansion found, int depth, CancellationToken cancellationToken)
     {
+        if (members.Count > 1)
+        {
+            await SqlPrefetch.RunAsync(queries, known, by, members, cancellationToken);
+        }
+
         foreach (var one in members)
         {
             // As in Postfix, the target "@example.org" replaces only the domain: mail for bob@example.net goes to bob@example.org.
@@ -167,10 +172,10 @@ internal sealed class SqlAddresses(
 
     private async Task<DirectoryUser?> KnownAsync(AddressName name, CancellationToken cancellationToken)
     {
-        var rows = await RowsAsync(queries.User, name, cancellationToken);
+        var rows = await known.GetAsync(queries.User, name, cancellationToken);
         if (rows.Values.Count == 0 && name.InLetters is { } letters)
         {
-            rows = await RowsAsync(queries.User, letters, cancellationToken);
+            rows = await known.GetAsync(queries.User, letters, cancellationToken);
         }
 
         var (candidates, fault) = SqlAnswers.Candidates(queries.User, rows, "");
@@ -181,8 +186,8 @@ internal sealed class SqlAddresses(
     {
         if (!found.Domains.TryGetValue(name.Domain, out var isOurs))
         {
-            isOurs = SqlAnswers.IsOurs(await RowsAsync(queries.Domain, name, cancellationToken))
-                || (name.InLetters is { } letters && SqlAnswers.IsOurs(await RowsAsync(queries.Domain, letters, cancellationToken)));
+            isOurs = SqlAnswers.IsOurs(await known.GetAsync(queries.Domain, name, cancellationToken))
+                || (name.InLetters is { } letters && SqlAnswers.IsOurs(await known.GetAsync(queries.Domain, letters, cancellationToken)));
             found.Domains[name.Domain] = isOurs;
         }
 
@@ -190,12 +195,6 @@ internal sealed class SqlAddresses(
     }
 
     private static DirectoryUser Unknown(SqlMember member) => new(LowerCase.Of(member.Text), null, FrozenDictionary<string, string>.Empty);
-
-    private async Task<SqlRows> RowsAsync(SqlQuery query, AddressName name, CancellationToken cancellationToken)
-    {
-        var answer = await ask(query, new SqlArguments(name.ToString(), name.Local, name.Domain), cancellationToken);
-        return answer.Rows ?? throw new SqlFaultException(answer.Fault!);
-    }
 }
 
 /// <summary>The database gave no usable answer. <see cref="SqlAddresses"/> catches this exception and returns a temporary fault.</summary>

@@ -7,16 +7,22 @@ internal static class SqlReading
 {
     public static async Task<SqlAnswer> ReadAsync(DbDataReader reader, SqlQuery query, string database, CancellationToken cancellationToken)
     {
-        var (columns, values) = (ColumnsOf(reader), new List<object?[]>());
-        while (await reader.ReadAsync(cancellationToken))
+        List<SqlRows> results = [];
+        do
         {
-            if (AddRow(reader, columns, values, query, database) is { } fault)
+            var (columns, values) = (ColumnsOf(reader), new List<object?[]>());
+            while (await reader.ReadAsync(cancellationToken))
             {
-                return SqlAnswer.Of(fault);
+                if (AddRow(reader, columns, values, query, database) is { } fault)
+                {
+                    return SqlAnswer.Of(fault);
+                }
             }
-        }
 
-        return new SqlAnswer(new SqlRows(columns, values), null);
+            results.Add(new SqlRows(columns, values));
+        }
+        while (await reader.NextResultAsync(cancellationToken));
+        return new SqlAnswer(results, null);
     }
 
     /// <summary>Reads the rows from SQLite. The method blocks, because the asynchronous methods of Microsoft.Data.Sqlite also block.</summary>
@@ -31,7 +37,7 @@ internal static class SqlReading
             }
         }
 
-        return new SqlAnswer(new SqlRows(columns, values), null);
+        return new SqlAnswer([new SqlRows(columns, values)], null);
     }
 
     private static string[] ColumnsOf(DbDataReader reader) =>

@@ -12,7 +12,7 @@ internal sealed class SqlServer(ISqlHost host, SqlQuery probe, TimeSpan patience
     /// <summary>Runs a query, and records whether the server works.</summary>
     public async Task<SqlReply> AskAsync(SqlQuery query, SqlArguments arguments, bool isPicky, TimeSpan limit, CancellationToken cancellationToken)
     {
-        var reply = await host.AskAsync(query, arguments, isPicky, limit, cancellationToken);
+        var reply = await host.AskAsync(query, [arguments], isPicky, limit, cancellationToken);
         if (reply.Kind == SqlReplyKind.IsAway)
         {
             PutAside(reply.Answer.Fault!.Text);

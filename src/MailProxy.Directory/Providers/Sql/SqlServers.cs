@@ -46,7 +46,7 @@ internal sealed class SqlServers : ISqlDatabase
     {
         if (_servers.All.Count == 1 && Target == PostgresTarget.Any)
         {
-            return (await _servers.All[0].Host.AskAsync(query, arguments, isPicky: false, _timeout, cancellationToken)).Answer;
+            return (await _servers.All[0].Host.AskAsync(query, [arguments], isPicky: false, _timeout, cancellationToken)).Answer;
         }
 
         // If no server can be used, only one error is returned. The failure of a server takes priority over the error that a server has the wrong role (primary
@@ -88,6 +88,21 @@ internal sealed class SqlServers : ISqlDatabase
         }
 
         return failed ?? other ?? SqlAnswer.Of(new SqlFault($"{Name}: no answer to {query.Name} within {_timeout.TotalSeconds:0.###} s"));
+    }
+
+    public async Task<IReadOnlyList<SqlRows>?> TryAskEachAsync(SqlQuery query, IReadOnlyList<SqlArguments> each, CancellationToken cancellationToken)
+    {
+        foreach (var server in _servers.Working(0))
+        {
+            var reply = await server.Host.AskAsync(query, each, isPicky: true, _timeout, cancellationToken);
+            if (reply.Kind != SqlReplyKind.IsOther)
+            {
+                // A query with several statements has more results, which cannot be told apart.
+                return reply.Answer.Results.Count == each.Count ? reply.Answer.Results : null;
+            }
+        }
+
+        return null;
     }
 
     public async ValueTask DisposeAsync()

@@ -11,7 +11,8 @@ public sealed class SqlUserDirectory : IDirectoryProvider
     private readonly string? _defaultDomain;
     private readonly SqlHealth _health;
     private readonly BackgroundLoop _probes = new();
-    private readonly SqlAddresses _addresses;
+    private readonly string _delimiters;
+    private readonly MissingMembers _missing;
     private readonly LearntDecoys _decoys = new();
     private readonly PasswordChecks _checks = new();
     private int _disposed;
@@ -21,7 +22,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         (_database, _queries) = (database, queries);
         _defaultDomain = options.DefaultDomain.Length > 0 ? AddressName.ParseDomain(options.DefaultDomain) : null;
         _health = new SqlHealth(database.Name, ProbeAsync, logger, time);
-        _addresses = new SqlAddresses(queries, AskAsync, delimiters, new MissingMembers(logger, time));
+        (_delimiters, _missing) = (delimiters, new MissingMembers(logger, time));
     }
 
     public string? DefaultDomain => _defaultDomain;
@@ -146,7 +147,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
                 address.Contains('@', StringComparison.Ordinal) ? LookupOutcome.NotOurDomain : LookupOutcome.NoSuchUser, [], "not an address");
         }
 
-        return await _addresses.LookUpAsync(name, cancellationToken);
+        return await new SqlAddresses(_queries, new(_database, AskAsync), _delimiters, _missing).LookUpAsync(name, cancellationToken);
     }
 
     // The faults of a list say nothing about logins, so they are not reported to SqlHealth.

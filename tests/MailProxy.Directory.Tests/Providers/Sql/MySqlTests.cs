@@ -25,6 +25,17 @@ public sealed class MySqlTests(MariaDbServer server) : IClassFixture<MariaDbServ
         Assert.Equal(AuthenticationOutcome.NoSuchUser, await directory.OutcomeAsync("älice@example.org", "secret"));
     }
 
+    [Fact]
+    public async Task The_members_of_a_group_are_asked_together()
+    {
+        var options = await server.CreateAsync(SqlSchema.Migration(SqlDialect.MySql) + SqlGroups.Tables(""));
+        await SqlGroups.AreAskedTogetherAsync(server.Port, "", (port, query) =>
+        {
+            (options.ConnectionString, options.AddressQuery) = ($"{options.ConnectionString};Port={port}", query);
+            return MariaDbServer.OpenAsync(options);
+        });
+    }
+
     [Theory]
     [InlineData("Required")]
     [InlineData("Disabled")]

@@ -29,6 +29,20 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
     }
 
     [Fact]
+    public async Task The_members_of_a_group_are_asked_together()
+    {
+        await using var server = await PostgresDirectory.StartAsync();
+        await server.ExecuteAsync(SqlGroups.Tables("mailproxy."));
+        await SqlGroups.AreAskedTogetherAsync(server.Port, "mailproxy.", async (port, query) =>
+        {
+            var directory = SqlRig.PostgreSql(
+                $"{server.Reader};Port={port}", options => (options.AddressQuery, options.Timeout) = (query, TimeSpan.FromSeconds(30)));
+            await directory.StartAsync(CancellationToken.None);
+            return directory;
+        });
+    }
+
+    [Fact]
     public async Task Columns_of_all_usual_types_are_understood()
     {
         await Server.ExecuteAsync("CREATE DOMAIN net AS inet; CREATE TYPE answer AS ENUM ('n', 'y')");
