@@ -9,6 +9,8 @@ namespace MailProxy.ForeignStores;
 /// <param name="doveadm">Null if the store has none, or the settings name no password for it.</param>
 internal sealed class Account(StoreLogins logins, StoreNode node, string name, Doveadm? doveadm, CopyRecordLedger records)
 {
+    // The counters that folders had just before a SELECT. While they stay the same, no message has come since.
+    private readonly HashSet<(string Name, uint UidValidity, uint UidNext)> _settled = [];
     private KeptSession<ImapClient>? _imap;
     private KeptSession<SieveClient>? _sieve;
 
@@ -118,12 +120,16 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
     public async Task<List<string>> ReadUidlsAsync(CancellationToken stop) => HasPop3 ? await ByPop3Async(pop3 => pop3.UidlsAsync(stop), stop) : [];
 
     /// <summary>Gives each of these messages its digest, unless it is gone or cannot be read.</summary>
-    public Task DigestAsync(IEnumerable<Mail> mail, CancellationToken stop) =>
-        ReadEachFolderAsync([.. mail], (session, messages) => Contents.DigestAsync(session, messages, stop), stop);
+    public Task DigestAsync(IEnumerable<Mail> mail, CancellationToken stop)
+    {
+        List<Mail> all = [.. mail];
+        Contents.Recall(all);
+        return ReadEachFolderAsync(all, (session, messages) => Contents.DigestAsync(session, messages, stop), Contents.VisitFor, stop);
+    }
 
     /// <summary>The same for messages without a digest, whose contents are passed on in batches of one folder.</summary>
     public Task FetchAsync(List<Mail> mail, Func<List<FetchedMail>, Task> take, CancellationToken stop) =>
-        ReadEachFolderAsync(mail, (session, messages) => Contents.ReadAsync(session, messages, take, stop), stop);
+        ReadEachFolderAsync(mail, (session, messages) => Contents.ReadAsync(session, messages, take, stop), visitFor: null, stop);
 
     /// <summary>Courier writes UIDs and UIDVALIDITY down only at a SELECT. Until then it makes them up at each look.</summary>
     /// <exception cref="MoveException">A UIDVALIDITY changes all the same.</exception>
@@ -134,9 +140,11 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
             {
                 foreach (var folder in (await session.ReadAsync(withMessages: false, stop)).Folders)
                 {
-                    if ((await session.Imap.RunAsync($"SELECT {ImapClient.Quote(folder.Name)}", stop)).Status == "OK")
+                    var counters = (folder.Name, folder.UidValidity, folder.UidNext);
+                    if (!_settled.Contains(counters) && (await session.Imap.RunAsync($"SELECT {ImapClient.Quote(folder.Name)}", stop)).Status == "OK")
                     {
                         await session.LeaveAsync(folder, stop);
+                        _settled.Add(counters);
                     }
                 }
 
@@ -158,7 +166,8 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
         }
     }
 
-    private async Task ReadEachFolderAsync(List<Mail> mail, Func<ImapSession, List<Mail>, Task> read, CancellationToken stop)
+    private async Task ReadEachFolderAsync(
+        List<Mail> mail, Func<ImapSession, List<Mail>, Task> read, Func<List<Mail>, FolderVisit>? visitFor, CancellationToken stop)
     {
         while (mail.Exists(one => one.IsUnread))
         {
@@ -176,10 +185,11 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
 
         async Task ReadAllAsync(ImapSession session)
         {
-            foreach (var folder in mail.Where(one => one.IsUnread).GroupBy(one => one.Folder.Name).ToList())
+            var folders = mail.Where(one => one.IsUnread).GroupBy(one => one.Folder.Name).Select(folder => folder.ToList()).ToList();
+            session.Imap.Plan(visitFor is null ? [] : folders.Select(visitFor));
+            foreach (var messages in folders)
             {
-                var messages = folder.ToList();
-                if ((await session.Imap.RunAsync($"EXAMINE {ImapClient.Quote(folder.Key)}", stop)).Status == "OK")
+                if ((await session.Imap.RunAsync(ImapClient.Examine(messages[0].Folder.Name), stop)).Status == "OK")
                 {
                     await read(session, messages);
                 }

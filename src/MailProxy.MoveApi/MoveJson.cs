@@ -13,6 +13,8 @@ namespace MailProxy.MoveApi;
 [JsonSerializable(typeof(NewcomersState))]
 [JsonSerializable(typeof(MoveProblem))]
 [JsonSerializable(typeof(PushedMailbox))]
+[JsonSerializable(typeof(PushedMailbox[]))]
+[JsonSerializable(typeof(PushedName[]))]
 [JsonSerializable(typeof(PushEnd))]
 [JsonSerializable(typeof(StoreTotals))]
 [JsonSerializable(typeof(ExportHead))]

@@ -5,6 +5,12 @@ namespace MailProxy.MoveApi;
 /// </summary>
 public sealed record PushedMailbox(uint UidNext, ulong HighestModSeq, IReadOnlyList<PushedMessage> Messages);
 
+/// <summary>One of the mailboxes that <c>POST /moves/users/{user}/lists?move=</c> lists. The answer has them in the same order.</summary>
+public sealed record PushedName(ulong Mailbox, uint UidValidity)
+{
+    public const int MaxPerRequest = 250;
+}
+
 /// <summary>
 /// A message that a client copies here. The body of <c>POST /moves/users/{user}/push/{mailbox}</c> has for each message: the length of its content, the
 /// content, the length of this record in JSON, and the JSON. Lengths are big-endian int32. A content of length -1 changes only flags and mod-sequence.

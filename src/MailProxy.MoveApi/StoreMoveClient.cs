@@ -123,6 +123,26 @@ public sealed class StoreMoveClient(HttpClient http)
     public Task<PushedMailbox> ListPushedAsync(string user, string move, ulong mailbox, uint uidValidity, CancellationToken cancellationToken) =>
         SendAsync<PushedMailbox>(HttpMethod.Get, PushPath(user, move, mailbox, uidValidity), null, cancellationToken);
 
+    /// <summary>The same for several mailboxes. A store up to version 1.1.0 is asked for one after the other.</summary>
+    public async Task<PushedMailbox[]> ListPushedAsync(string user, string move, IReadOnlyList<PushedName> names, CancellationToken stop)
+    {
+        try
+        {
+            var all = await SendAsync<PushedMailbox[]>(HttpMethod.Post, Path(user, "/lists", move), names.ToArray(), stop);
+            return all.Length == names.Count ? all : throw Failed(new InvalidDataException("it listed other mailboxes than were asked for"));
+        }
+        catch (StoreMoveException refusal) when (refusal.Status == HttpStatusCode.NotFound)
+        {
+            List<PushedMailbox> each = [];
+            foreach (var name in names)
+            {
+                each.Add(await ListPushedAsync(user, move, name.Mailbox, name.UidValidity, stop));
+            }
+
+            return [.. each];
+        }
+    }
+
     /// <summary>The same with each message's digest, for which the store reads the whole mailbox.</summary>
     public Task<PushedMailbox> DigestPushedAsync(string user, string move, ulong mailbox, uint uidValidity, CancellationToken stop) =>
         SendAsync<PushedMailbox>(HttpMethod.Get, PushPath(user, move, mailbox, uidValidity) + "&digests=true", null, stop);

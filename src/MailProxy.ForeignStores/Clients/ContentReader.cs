@@ -41,6 +41,33 @@ internal sealed class ContentReader
 
     public void NoteOwn(UInt128 digest) => _own.Add(digest);
 
+    /// <summary>Gives the messages with a GUID the digests that are known, so that their folders need not be opened.</summary>
+    public void Recall(IEnumerable<Mail> messages)
+    {
+        foreach (var mail in messages.Where(mail => mail.IsUnread && mail.Message.Guid != 0))
+        {
+            mail.Digest = KnownOf(mail.Folder).GetValueOrDefault(IdentityOf(mail));
+        }
+    }
+
+    /// <summary>
+    /// Returns the commands with which <see cref="DigestAsync"/> will begin. A first read is never among them, because a store may
+    /// hang up at it.
+    /// </summary>
+    /// <param name="messages">Of one folder, sorted by UID. Not empty.</param>
+    public FolderVisit VisitFor(IReadOnlyList<Mail> messages)
+    {
+        var known = KnownOf(messages[0].Folder);
+        var examine = ImapClient.Examine(messages[0].Folder.Name);
+        var sample = SampleOf(messages, known);
+        if (sample.Count is 0 or > BatchMessages || _hangUps.Count > 0)
+        {
+            return new([examine], MayNeedMore: true);
+        }
+
+        return new([examine, ImapClient.FetchContents(UidsOf(sample))], MayNeedMore: messages.Any(mail => !known.ContainsKey(IdentityOf(mail))));
+    }
+
     /// <param name="messages">Of the open folder, sorted by UID.</param>
     public async Task DigestAsync(ImapSession session, IReadOnlyList<Mail> messages, CancellationToken stop)
     {
@@ -50,7 +77,7 @@ internal sealed class ContentReader
         }
 
         var known = KnownOf(messages[0].Folder);
-        var sample = NewestOf(messages.Where(mail => mail.Message.Guid == 0 && known.ContainsKey(IdentityOf(mail))));
+        var sample = SampleOf(messages, known);
         var expected = sample.ConvertAll(mail => known[IdentityOf(mail)]);
         await ReadAsync(session, sample, take: null, stop);
         if (!sample.Select(mail => mail.Digest).SequenceEqual(expected))
@@ -91,6 +118,11 @@ internal sealed class ContentReader
     private static Message IdentityOf(Mail mail) => mail.Message with { Flags = "", ModSeq = 0 };
 
     private static (string, Message) KeyOf(Mail mail) => (mail.Folder.Name, IdentityOf(mail));
+
+    private static string UidsOf(List<Mail> messages) => string.Join(',', messages.Select(mail => mail.Uid));
+
+    private static List<Mail> SampleOf(IEnumerable<Mail> messages, Dictionary<Message, UInt128> known) =>
+        NewestOf(messages.Where(mail => mail.Message.Guid == 0 && known.ContainsKey(IdentityOf(mail))));
 
     private static List<Mail> NewestOf(IEnumerable<Mail> messages)
     {
@@ -143,7 +175,7 @@ internal sealed class ContentReader
         ImapResponse answer;
         try
         {
-            answer = await session.Imap.FetchAsync(string.Join(',', batch.Select(mail => mail.Uid)), Open, Take, stop);
+            answer = await session.Imap.FetchAsync(UidsOf(batch), Open, Take, stop);
         }
         catch (MoveException exception)
         {

@@ -4,14 +4,21 @@ using MailProxy.Protocols.Imap;
 
 namespace MailProxy.ForeignStores.Clients;
 
-/// <summary>Sends IMAP commands to a store after the login, one at a time.</summary>
+/// <summary>Sends IMAP commands to a store after the login.</summary>
 internal sealed class ImapClient(StoreWire wire) : IKeptSession
 {
     private const int MaxResponse = 1024 * 1024;
 
+    // The tag of a command that is sent alone.
+    private const string OwnTag = "M";
+
     private static readonly ImapResponse Data = new(ImapResponseKind.Untagged, "", "", "", "");
 
+    private readonly ImapPipeline _pipeline = new();
     private HashSet<string>? _capabilities;
+
+    // The last command, if it has opened a folder read-only. Null if another has opened or closed a folder since.
+    private string? _examined;
 
     // True from a command until its tagged response is read. After an error in between, the next command would get that response.
     private bool _awaitsAnswer;
@@ -24,6 +31,11 @@ internal sealed class ImapClient(StoreWire wire) : IKeptSession
         ? throw new MoveException("the name of a folder has a line break")
         : $"\"{name.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
+    public static string Examine(string name) => $"EXAMINE {Quote(name)}";
+
+    /// <summary>The command that <see cref="FetchAsync"/> sends.</summary>
+    public static string FetchContents(string uids) => $"UID FETCH {uids} (UID INTERNALDATE BODY.PEEK[])";
+
     /// <summary>Runs a command, and returns its tagged response.</summary>
     /// <param name="kind">The data responses to pass to <paramref name="take"/>, such as <c>LIST</c>. It gets the items after that word.</param>
     /// <exception cref="MoveException">The store did not answer, or not by the grammar.</exception>
@@ -31,9 +43,65 @@ internal sealed class ImapClient(StoreWire wire) : IKeptSession
     {
         var verb = command.Split(' ', 2)[0];
         OpenedBy = verb is "SELECT" or "EXAMINE" ? verb : OpenedBy;
-        _awaitsAnswer = true;
-        await wire.WriteAsync($"M {command}\r\n", cancellationToken);
-        return await EndAsync(kind, take, cancellationToken);
+        if (verb == "SELECT")
+        {
+            Plan([]);
+        }
+
+        var changesFolder = verb is "SELECT" or "EXAMINE" or "CLOSE" or "LOGOUT";
+        _examined = changesFolder ? null : _examined;
+        var tag = await SendAsync(command, cancellationToken);
+        var answer = await EndAsync([new(command, kind, take)], cancellationToken);
+        if (tag != OwnTag && answer.Tag != tag)
+        {
+            throw new MoveException("the store answered commands out of their order");
+        }
+
+        _awaitsAnswer = false;
+        _examined = verb == "EXAMINE" && answer.Status == "OK" ? command : _examined;
+        return answer;
+    }
+
+    /// <summary>
+    /// Announces the next commands, so that they share round trips. The caller still runs each. If it runs another
+    /// command, the answers to the announced ones are dropped.
+    /// </summary>
+    public void Plan(IEnumerable<FolderVisit> visits)
+    {
+        // After an EXAMINE that fails, a CLOSE could expunge in a folder that SELECT has opened.
+        _pipeline.Plan(OpenedBy == "SELECT" ? [] : visits);
+    }
+
+    /// <summary>Runs commands that the store may answer in any order. Each gets all data responses of its kind.</summary>
+    public async Task<List<ImapResponse>> RunTogetherAsync(IReadOnlyList<ImapRequest> requests, CancellationToken stop)
+    {
+        await DropSentAsync(stop);
+        var takers = requests.DistinctBy(request => (request.Kind, request.Take)).ToList();
+        List<ImapResponse> answers = [];
+        while (answers.Count < requests.Count)
+        {
+            var lines = new StringBuilder();
+            List<string> tags = [];
+            while (lines.Length < ImapPipeline.MaxBytes && answers.Count + tags.Count < requests.Count)
+            {
+                tags.Add(_pipeline.NextTag());
+                lines.Append(CultureInfo.InvariantCulture, $"{tags[^1]} {requests[answers.Count + tags.Count - 1].Command}\r\n");
+            }
+
+            _awaitsAnswer = true;
+            await wire.WriteAsync(lines.ToString(), stop);
+            var byTag = new Dictionary<string, ImapResponse>();
+            for (var i = 0; i < tags.Count; i++)
+            {
+                var answer = await EndAsync(takers, stop);
+                byTag[answer.Tag] = answer;
+            }
+
+            answers.AddRange(tags.Select(tag => byTag.GetValueOrDefault(tag) ?? throw new MoveException("the store left a command unanswered")));
+            _awaitsAnswer = false;
+        }
+
+        return answers;
     }
 
     public async Task<IReadOnlySet<string>> CapabilitiesAsync(CancellationToken stop)
@@ -69,14 +137,16 @@ internal sealed class ImapClient(StoreWire wire) : IKeptSession
     /// <summary>Fetches messages of the selected folder without keeping them in memory. Messages that were expunged meanwhile are left out.</summary>
     /// <param name="open">Gets the length of the next message, and returns the stream for it.</param>
     /// <param name="take">Gets the message's other items, after its content.</param>
-    public async Task<ImapResponse> FetchAsync(string uids, Func<int, Task<Stream>> open, Func<ImapData, Task> take, CancellationToken stop)
+    public async Task<ImapResponse> FetchAsync(string uids, Func<int, Task<Stream>> open, Func<ImapData, Task> take, CancellationToken stop) =>
+        await ReadContentsAsync(await SendAsync(FetchContents(uids), stop), open, take, stop);
+
+    private async Task<ImapResponse> ReadContentsAsync(string tag, Func<int, Task<Stream>> open, Func<ImapData, Task> take, CancellationToken stop)
     {
-        _awaitsAnswer = true;
-        await wire.WriteAsync($"M UID FETCH {uids} (UID INTERNALDATE BODY.PEEK[])\r\n", stop);
+        var start = $"{tag} ";
         while (true)
         {
             var line = await wire.ReadLineAsync(stop);
-            if (line.StartsWith("M ", StringComparison.Ordinal))
+            if (line.StartsWith(start, StringComparison.Ordinal))
             {
                 _awaitsAnswer = false;
                 return TryRead(new(Encoding.Latin1.GetBytes(line + "\r\n")), out var end, out _) == ReadStatus.Done
@@ -105,6 +175,7 @@ internal sealed class ImapClient(StoreWire wire) : IKeptSession
 
     public async Task<ImapResponse> TryAppendAsync(string folder, string flags, DateTimeOffset date, ReadOnlyMemory<byte> message, CancellationToken stop)
     {
+        await DropSentAsync(stop);
         await wire.WriteAsync(
             string.Create(CultureInfo.InvariantCulture, $"M APPEND {Quote(folder)} ({flags}) \"{ImapDate.Format(date).Trim('"')}\" {{{message.Length}}}\r\n"), stop);
         ImapResponse answer;
@@ -117,7 +188,7 @@ internal sealed class ImapClient(StoreWire wire) : IKeptSession
         {
             await wire.WriteAsync(message, stop);
             await wire.WriteAsync("\r\n", stop);
-            answer = await EndAsync("", _ => { }, stop);
+            answer = await EndAsync([], stop);
         }
 
         return answer;
@@ -159,20 +230,63 @@ internal sealed class ImapClient(StoreWire wire) : IKeptSession
         return [.. data.Items];
     }
 
-    private async Task<ImapResponse> EndAsync(string kind, Action<ImapData[]> take, CancellationToken cancellationToken)
+    // Sends the command unless it is under way, and returns its tag.
+    private async Task<string> SendAsync(string command, CancellationToken stop)
+    {
+        if (!_pipeline.Sent.TryPeek(out var next) || next.Command != command)
+        {
+            await DropSentAsync(stop);
+            _awaitsAnswer = true;
+            await wire.WriteAsync(_pipeline.TakeLines(command) ?? $"{OwnTag} {command}\r\n", stop);
+        }
+
+        _awaitsAnswer = true;
+        return _pipeline.Sent.TryDequeue(out next) ? next.Tag : OwnTag;
+    }
+
+    // The dropped commands have opened other folders, so the caller's folder is opened again.
+    private async Task DropSentAsync(CancellationToken stop)
+    {
+        if (_pipeline.Sent.Count == 0)
+        {
+            return;
+        }
+
+        while (_pipeline.Sent.TryDequeue(out var sent))
+        {
+            _awaitsAnswer = true;
+            await ReadContentsAsync(sent.Tag, _ => Task.FromResult(Stream.Null), _ => Task.CompletedTask, stop);
+        }
+
+        if (_examined is not null)
+        {
+            _awaitsAnswer = true;
+            await wire.WriteAsync($"{OwnTag} {_examined}\r\n", stop);
+            Require(await EndAsync([], stop), _examined);
+            _awaitsAnswer = false;
+        }
+    }
+
+    // Reads up to the next tagged response.
+    private async Task<ImapResponse> EndAsync(List<ImapRequest> takers, CancellationToken cancellationToken)
     {
         var (answer, _) = await wire.ReadUntilAsync<(ImapResponse, byte[])>(TryRead, Take, cancellationToken);
-        _awaitsAnswer = false;
         return answer;
 
         bool Take((ImapResponse Response, byte[] Octets) one)
         {
-            if (one.Response is { Kind: ImapResponseKind.Untagged, Status: "" } && ItemsAfter(kind, one.Octets) is { } items)
+            foreach (var taker in takers)
             {
-                take(items);
+                if (one.Response is { Kind: ImapResponseKind.Untagged, Status: "" } && ItemsAfter(taker.Kind, one.Octets) is { } items)
+                {
+                    taker.Take(items);
+                }
             }
 
             return one.Response.Kind == ImapResponseKind.Tagged;
         }
     }
 }
+
+/// <param name="Kind">The data responses to pass to <paramref name="Take"/>, such as <c>LIST</c>. It gets the items after that word.</param>
+internal sealed record ImapRequest(string Command, string Kind, Action<ImapData[]> Take);

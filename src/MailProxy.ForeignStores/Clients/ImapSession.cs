@@ -57,9 +57,8 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
     public async Task<Mailbox> ReadAsync(bool withMessages, CancellationToken stop)
     {
         var hasModSeqs = await OffersAsync(["CONDSTORE", "QRESYNC"], stop);
-        var spaces = await ReadNamespacesAsync(stop);
+        var (spaces, listed) = await ReadNamesAsync(stop);
         var own = spaces.Own;
-        var listed = await ListAsync("LIST", stop);
         var separator = listed.Find(line => line.Separator.Length == 1 && spaces.ForeignPrefixOf(line.Name) is null).Separator?[0] ?? '/';
         var naming = new Naming(Folder.Decode(own), separator);
         var selectable = listed.Where(line => IsSelectable(line.Flags)).DistinctBy(line => line.Name).ToList();
@@ -68,10 +67,12 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
 
         List<Folder> folders = [];
         List<string> falseParents = [];
-        foreach (var (flags, _, name) in personal.Where(line => !hidden.Contains(line.Name)))
+        personal.RemoveAll(line => hidden.Contains(line.Name));
+        var read = await ReadTogetherAsync(personal.ConvertAll(line => line.Name), naming, hasModSeqs, withMessages, stop);
+        foreach (var (flags, _, name) in personal)
         {
             var unicode = Folder.Decode(name);
-            if (await ReadAsync(name, naming.PathOf(unicode), hasModSeqs, withMessages, stop) is { } folder)
+            if ((read.GetValueOrDefault(name) ?? await ReadAsync(name, naming.PathOf(unicode), hasModSeqs, withMessages, stop)) is { } folder)
             {
                 var use = Enum.GetValues<SpecialUse>().FirstOrDefault(use => flags.Has($"\\{use}"));
                 folders.Add(folder with { SpecialUse = use, FullPath = naming.FullPathOf(unicode), IsApart = Hidden?.IsApart(name) == true });
@@ -119,13 +120,13 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
     /// <summary>Returns how the store names folders, and opens none.</summary>
     public async Task<Naming> ReadNamingAsync(CancellationToken stop)
     {
-        var spaces = await ReadNamespacesAsync(stop);
-        var separator = (await ListAsync("LIST", stop)).Find(line => line.Name == "INBOX").Separator is [var one] ? one : '/';
+        var (spaces, listed) = await ReadNamesAsync(stop);
+        var separator = listed.Find(line => line.Name == "INBOX").Separator is [var one] ? one : '/';
         return new(Folder.Decode(spaces.Own), separator) { Spaces = spaces };
     }
 
     /// <summary>Opens a folder without the right to change it.</summary>
-    public async Task ExamineAsync(Folder folder, CancellationToken stop) => Require(await imap.RunAsync($"EXAMINE {Quote(folder.Name)}", stop), folder.Path);
+    public async Task ExamineAsync(Folder folder, CancellationToken stop) => Require(await imap.RunAsync(Examine(folder.Name), stop), folder.Path);
 
     /// <summary>Returns a message of the open folder, or null if it is gone.</summary>
     public async Task<(byte[] Content, DateTimeOffset Date)?> FetchAsync(uint uid, CancellationToken stop)
@@ -185,12 +186,18 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
     public async Task<List<(ImapData Flags, string Separator, string Name)>> ListAsync(string verb, CancellationToken stop)
     {
         var lines = new List<(ImapData, string, string)>();
-        void Take(ImapData[] data) => lines.Add(data is [var flags, var separator, var name, ..] && lines.Count < MaxFolders
-            ? (flags, separator.Text, name.Is("INBOX") ? "INBOX" : name.Text)
-            : throw new MoveException($"the list of folders is malformed, or has more than {MaxFolders} entries"));
-        Require(await imap.RunAsync($"{verb} \"\" \"*\"", verb, Take, stop), verb);
+        Require(await imap.RunAsync($"{verb} \"\" \"*\"", verb, data => AddListed(lines, data), stop), verb);
         return lines;
     }
+
+    private static void AddListed(List<(ImapData, string, string)> lines, ImapData[] data) =>
+        lines.Add(data is [var flags, var separator, var name, ..] && lines.Count < MaxFolders
+            ? (flags, separator.Text, NameOf(name))
+            : throw new MoveException($"the list of folders is malformed, or has more than {MaxFolders} entries"));
+
+    private static string NameOf(ImapData name) => name.Is("INBOX") ? "INBOX" : name.Text;
+
+    private static string CountersToAsk(bool hasModSeqs) => $"MESSAGES UIDVALIDITY UIDNEXT{(hasModSeqs ? " HIGHESTMODSEQ" : "")}";
 
     private static ulong ModSeqOf(string? text) => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
@@ -261,35 +268,132 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
         return status ?? throw new MoveException(PrintableText.Of($"{name}: the store sent no STATUS"));
     }
 
-    // UIDNEXT is read before the messages. So a UID below it that the list lacks was expunged, and is not just too new.
-    private async Task<Folder?> ReadAsync(string name, string path, bool hasModSeqs, bool withMessages, CancellationToken stop)
+    private async Task<(Namespaces Spaces, List<(ImapData Flags, string Separator, string Name)> Listed)> ReadNamesAsync(CancellationToken stop)
     {
-        // If the folder does not open, STATUS tells why.
-        if (SyncsFolders && hasGuids && (await imap.RunAsync($"EXAMINE {Quote(name)}", stop)).Status == "OK")
+        ImapData[] lists = [];
+        var lines = new List<(ImapData, string, string)>();
+        ImapRequest[] requests = [new("NAMESPACE", "NAMESPACE", data => lists = data), new("LIST \"\" \"*\"", "LIST", data => AddListed(lines, data))];
+        Require((await imap.RunTogetherAsync(requests, stop))[1], "LIST");
+        return (new(lists), lines);
+    }
+
+    // Does in three round trips what ReadAsync does for each folder. It leaves to that each folder with anything unusual.
+    private async Task<Dictionary<string, Folder>> ReadTogetherAsync(
+        List<string> names, Naming naming, bool hasModSeqs, bool withMessages, CancellationToken stop)
+    {
+        await SyncAsync(names, stop);
+        var statuses = new Dictionary<string, ImapData>();
+        Action<ImapData[]> take = data =>
         {
-            Require(await CloseAsync(stop), path);
+            if (data is [var name, var status])
+            {
+                statuses[NameOf(name)] = status;
+            }
+        };
+        var requests = names.ConvertAll(name => new ImapRequest($"STATUS {Quote(name)} ({CountersToAsk(hasModSeqs)})", "STATUS", take));
+        var answers = await imap.RunTogetherAsync(requests, stop);
+
+        var read = new Dictionary<string, Folder>();
+        List<(Folder Folder, uint Count)> changed = [];
+        foreach (var (name, _) in names.Zip(answers).Where(one => one.Second.Status == "OK" && statuses.ContainsKey(one.First)))
+        {
+            var folder = FolderOf(name, naming.PathOf(Folder.Decode(name)), statuses[name]);
+            var count = statuses[name].NumberOf("MESSAGES");
+            if (FindKnown(folder, count, withMessages) is { } known)
+            {
+                read[name] = known;
+            }
+            else if (folder.Skipped.Count == 0)
+            {
+                changed.Add((folder, count));
+            }
         }
 
-        if (await StatusAsync(name, $"MESSAGES UIDVALIDITY UIDNEXT{(hasModSeqs ? " HIGHESTMODSEQ" : "")}", stop) is not { } status)
+        imap.Plan(changed.Select(one => new FolderVisit([Examine(one.Folder.Name), ListCommand(one.Folder, "1:*", hasGuids), "CLOSE"])));
+        foreach (var (folder, count) in changed)
         {
-            return null;
+            if (await TryListAsync(folder, count, stop) is { } messages && messages.Count == count)
+            {
+                read[folder.Name] = folder with { Messages = messages };
+            }
         }
 
+        return read;
+    }
+
+    // If a folder does not open, STATUS tells why.
+    private async Task SyncAsync(List<string> names, CancellationToken stop)
+    {
+        if (!SyncsFolders || !hasGuids)
+        {
+            return;
+        }
+
+        imap.Plan(names.Select(name => new FolderVisit([Examine(name)])));
+        var isOpen = false;
+        foreach (var name in names)
+        {
+            isOpen = (await imap.RunAsync(Examine(name), stop)).Status == "OK";
+        }
+
+        if (isOpen)
+        {
+            Require(await CloseAsync(stop), names[^1]);
+        }
+    }
+
+    // Returns null if the folder does not open.
+    private async Task<List<Message>?> TryListAsync(Folder folder, uint count, CancellationToken stop)
+    {
+        try
+        {
+            if ((await imap.RunAsync(Examine(folder.Name), stop)).Status != "OK")
+            {
+                return null;
+            }
+
+            var messages = await ListMessagesAsync(folder, count, hasGuids, stop);
+            Require(await CloseAsync(stop), folder.Path);
+            return messages;
+        }
+        catch (MoveException exception) when (exception.Cause != MoveCauses.Copy)
+        {
+            // A store that hangs up at a damaged message in a later folder may take its earlier answers with it.
+            throw new MoveException(exception.Message, exception) { Cause = MoveCauses.Copy };
+        }
+    }
+
+    private Folder FolderOf(string name, string path, ImapData status)
+    {
         var folder = new Folder(name, path, status.NumberOf("UIDVALIDITY"), status.NumberOf("UIDNEXT"), ModSeqOf(status.ValueOf("HIGHESTMODSEQ")), []);
-        if (Skipped.Count > 0)
-        {
-            var own = Skipped.Where(mail => (mail.Folder.Name, mail.Folder.UidValidity) == (name, folder.UidValidity));
-            folder = folder with { Skipped = [.. own.Select(mail => mail.Uid).Order()] };
-        }
+        var own = Skipped.Where(mail => (mail.Folder.Name, mail.Folder.UidValidity) == (name, folder.UidValidity));
+        return Skipped.Count == 0 ? folder : folder with { Skipped = [.. own.Select(mail => mail.Uid).Order()] };
+    }
 
-        if (!withMessages || status.NumberOf("MESSAGES") == 0)
+    // Returns null if the folder's messages must be listed.
+    private Folder? FindKnown(Folder folder, uint count, bool withMessages)
+    {
+        if (!withMessages || count == 0)
         {
             return folder;
         }
 
-        if (Earlier?.Folders.FirstOrDefault(one => one.Name == name) is { } earlier && IsUnchanged(earlier, folder, status.NumberOf("MESSAGES")))
+        return Earlier?.Folders.FirstOrDefault(one => one.Name == folder.Name) is { } earlier && IsUnchanged(earlier, folder, count) ? earlier : null;
+    }
+
+    // UIDNEXT is read before the messages. So a UID below it that the list lacks was expunged, and is not just too new.
+    private async Task<Folder?> ReadAsync(string name, string path, bool hasModSeqs, bool withMessages, CancellationToken stop)
+    {
+        await SyncAsync([name], stop);
+        if (await StatusAsync(name, CountersToAsk(hasModSeqs), stop) is not { } status)
         {
-            return earlier;
+            return null;
+        }
+
+        var folder = FolderOf(name, path, status);
+        if (FindKnown(folder, status.NumberOf("MESSAGES"), withMessages) is { } known)
+        {
+            return known;
         }
 
         await ExamineAsync(folder, stop);
@@ -318,16 +422,18 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
         return gaps.Zip(gaps.Skip(1)).Where(gap => gap.First + 1 < gap.Second).Select(gap => $"{gap.First + 1}:{gap.Second - 1}");
     }
 
+    private string ListCommand(Folder folder, string uids, bool withGuids) =>
+        $"UID FETCH {uids} (UID FLAGS RFC822.SIZE {(withGuids ? "X-GUID" : "INTERNALDATE")}{(ListsModSeqs && folder.HighestModSeq > 0 ? " MODSEQ" : "")})";
+
     private async Task<List<Message>> ListMessagesAsync(Folder folder, uint expected, bool withGuids, CancellationToken stop)
     {
         var messages = new List<Message>((int)Math.Min(expected, MaxReserved));
         using var sha256 = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var wanted = $"UID FLAGS RFC822.SIZE {(withGuids ? "X-GUID" : "INTERNALDATE")}{(ListsModSeqs && folder.HighestModSeq > 0 ? " MODSEQ" : "")}";
         try
         {
             foreach (var uids in UidSetsOf(folder))
             {
-                var answer = await imap.RunAsync($"UID FETCH {uids} ({wanted})", "FETCH", Take, stop);
+                var answer = await imap.RunAsync(ListCommand(folder, uids, withGuids), "FETCH", Take, stop);
                 if (answer.Status == "BAD" && withGuids)
                 {
                     return await ListMessagesAsync(folder, expected, withGuids: false, stop);

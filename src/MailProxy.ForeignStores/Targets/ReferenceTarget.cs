@@ -13,6 +13,9 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
     private const int BatchMessages = 256;
     private const long BatchOctets = 32 * 1024 * 1024;
 
+    // One request lists the folders that have at most so many messages together, or one larger folder.
+    private const int ListedMessages = 50_000;
+
     // A pass that brings less than this takes its time for other things than mail, and so would the next.
     private const int FewMessages = 20;
     private const long FewOctets = 1024 * 1024;
@@ -93,10 +96,22 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
             {
                 session.ListsModSeqs = true;
                 var read = await session.ReadAsync(withMessages: true, stop);
-                foreach (var folder in read.WithoutMark().Folders)
+                foreach (var folders in ListBatches(read.WithoutMark().Folders))
                 {
-                    var gone = await CopyAsync(session, folder, progress, stop);
-                    removed[NumberOf(folder)] = gone;
+                    var copies = await ListEachAsync(folders, stop);
+                    var opened = folders.Zip(copies).Where(one => !IsCopied(one.First, one.Second)).Select(one => one.First).ToList();
+                    session.Imap.Plan(opened.Select(folder => source.Contents.VisitFor(folder.AllMail())));
+                    foreach (var (folder, copy) in folders.Zip(copies))
+                    {
+                        // The folder is opened once, because a server may number its messages anew at each opening.
+                        if (opened.Contains(folder))
+                        {
+                            await session.ExamineAsync(folder, stop);
+                        }
+
+                        var gone = await CopyAsync(session, folder, copy, progress, stop);
+                        removed[NumberOf(folder)] = gone;
+                    }
                 }
 
                 return read;
@@ -123,15 +138,14 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
     {
         var mail = (await source.ReadAsync(stop)).WithoutMark();
         var copies = new List<Folder>();
-        foreach (var folder in mail.Folders.Where(folder => _end!.Removed.ContainsKey(NumberOf(folder))))
+        foreach (var folders in ListBatches(mail.Folders.Where(folder => _end!.Removed.ContainsKey(NumberOf(folder)))))
         {
-            var copy = await ListAsync(folder, stop);
-            copies.Add(folder with
+            copies.AddRange(folders.Zip(await ListEachAsync(folders, stop), (folder, copy) => folder with
             {
                 UidNext = copy.UidNext,
                 HighestModSeq = copy.HighestModSeq,
                 Messages = [.. copy.Messages.Select(message => new Message(message.Uid, Sorted(message.Flags), message.ModSeq, 0))],
-            });
+            }));
         }
 
         // Reading a folder's list marks the copy as incomplete. A store that has lost the copy since must not call it complete.
@@ -189,6 +203,27 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
         await body.WriteAsync(json, stop);
     }
 
+    private static IEnumerable<List<Folder>> ListBatches(IEnumerable<Folder> folders)
+    {
+        (List<Folder> batch, long messages) = ([], 0);
+        foreach (var folder in folders)
+        {
+            if (batch.Count == PushedName.MaxPerRequest || (batch.Count > 0 && messages + folder.Messages.Count > ListedMessages))
+            {
+                yield return batch;
+                (batch, messages) = ([], 0);
+            }
+
+            batch.Add(folder);
+            messages += folder.Messages.Count;
+        }
+
+        if (batch.Count > 0)
+        {
+            yield return batch;
+        }
+    }
+
     private static IEnumerable<List<Message>> Batches(IEnumerable<Message> messages)
     {
         (List<Message> batch, long octets) = ([], 0);
@@ -222,16 +257,21 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
         }
     }
 
-    // Returns the UIDs that only the copy has.
-    private async Task<uint[]> CopyAsync(ImapSession session, Folder folder, Action<CopyProgress> progress, CancellationToken stop)
+    // True if nothing must be read in this folder: by its GUID, each message is known to have the content that the copy has.
+    private bool IsCopied(Folder folder, PushedMailbox copy)
     {
-        // The folder is opened once, because a server may number its messages anew at each opening.
-        if (folder.Messages.Count > 0)
-        {
-            await session.ExamineAsync(folder, stop);
-        }
+        var mail = folder.AllMail();
+        source.Contents.Recall(mail);
+        var present = copy.Messages.Select(message => message.Uid).ToHashSet();
+        var pushed = _pushed.GetValueOrDefault(NumberOf(folder)) ?? [];
+        return mail.TrueForAll(one => one.Digest != 0 && present.Contains(one.Uid) && pushed.GetValueOrDefault(one.Uid) == one.Digest);
+    }
 
-        var present = await FindFittingCopyAsync(session, folder, stop);
+    // Returns the UIDs that only the copy has.
+    private async Task<uint[]> CopyAsync(
+        ImapSession session, Folder folder, PushedMailbox listed, Action<CopyProgress> progress, CancellationToken stop)
+    {
+        var present = await FindFittingCopyAsync(session, folder, listed, stop);
         var changed = folder.Messages.Where(message => present.GetValueOrDefault(message.Uid) is { } copy
             && (copy.ModSeq != Math.Max(1, message.ModSeq) || !Sorted(copy.Flags).Equals(message.Flags, StringComparison.OrdinalIgnoreCase)));
         foreach (var batch in changed.Chunk(BatchMessages * 16))
@@ -256,12 +296,11 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
     }
 
     // Returns what the copy has, once each UID in it stands for the same content as at the old store.
-    private async Task<Dictionary<uint, PushedMessage>> FindFittingCopyAsync(ImapSession session, Folder folder, CancellationToken stop)
+    private async Task<Dictionary<uint, PushedMessage>> FindFittingCopyAsync(ImapSession session, Folder folder, PushedMailbox copy, CancellationToken stop)
     {
         while (true)
         {
             var number = NumberOf(folder);
-            var copy = await ListAsync(folder, stop);
             if (!_pushed.TryGetValue(number, out var pushed))
             {
                 // An earlier run of this move may have pushed messages.
@@ -284,6 +323,7 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
             }
 
             _restarts[folder.Name] = _restarts.GetValueOrDefault(folder.Name) + 1;
+            copy = await ListAsync(folder, stop);
         }
     }
 
@@ -321,6 +361,12 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
         {
             ImapClient.Require(answer, $"from UID {wanted.Keys.DefaultIfEmpty().Min()}");
         }
+    }
+
+    private async Task<IReadOnlyList<PushedMailbox>> ListEachAsync(List<Folder> folders, CancellationToken stop)
+    {
+        var names = folders.ConvertAll(folder => new PushedName(NumberOf(folder), folder.UidValidity));
+        return await AskAsync(client => client.ListPushedAsync(of.User, of.Id, names, stop));
     }
 
     private Task<PushedMailbox> ListAsync(Folder folder, CancellationToken stop) =>

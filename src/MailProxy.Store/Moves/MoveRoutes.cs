@@ -59,6 +59,7 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         routes.MapGet(User + "/push/{mailbox}", Guard(PushAsync));
         routes.MapPost(User + "/push/{mailbox}", Guard(PushAsync));
         routes.MapPost(User + "/push", Guard(EndPushAsync));
+        routes.MapPost(User + "/lists", Guard(ListPushedAsync));
         routes.MapGet(
             "/moves/room",
             Guard(async (_, _, stop) => Results.Json(await moves.Census.ReadAsync(stop), MoveJson.Default.StoreTotals), Caller.Proxy, isOfUser: false));
@@ -287,6 +288,24 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         context.Features.Get<Microsoft.AspNetCore.Server.Kestrel.Core.Features.IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
         await push.AddAsync(mailbox, validity, context.Request.Body, cancellationToken);
         return State(moves.Get(user));
+    }
+
+    private async Task<IResult> ListPushedAsync(HttpContext context, string user, CancellationToken cancellationToken)
+    {
+        var names = await ReadAsync(context, MoveJson.Default.PushedNameArray, cancellationToken);
+        if (names.Length > PushedName.MaxPerRequest || Array.Exists(names, name => name is not { Mailbox: > 0, UidValidity: > 0 }))
+        {
+            return Problem(400, "Bad mailbox", $"Give at most {PushedName.MaxPerRequest} mailboxes, each with a number and a uidValidity above 0.");
+        }
+
+        using var push = await moves.OpenPushAsync(user, MoveOf(context), cancellationToken);
+        var copies = new PushedMailbox[names.Length];
+        for (var i = 0; i < names.Length; i++)
+        {
+            copies[i] = await push.ListAsync(names[i].Mailbox, names[i].UidValidity, withDigests: false, cancellationToken);
+        }
+
+        return Results.Json(copies, MoveJson.Default.PushedMailboxArray);
     }
 
     private async Task<IResult> EndPushAsync(HttpContext context, string user, CancellationToken cancellationToken)

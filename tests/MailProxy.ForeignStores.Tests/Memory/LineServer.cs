@@ -56,15 +56,20 @@ internal abstract partial class LineServer(MemoryStore store) : PipeWriter, IDup
         _received.ResetWrittenCount();
         lock (store.Network.Gate)
         {
-            while (TakeCommand() is { } command)
+            store.Network.RoundTrips++;
+            for (var isFirst = true; TakeCommand() is { } command; isFirst = false)
             {
-                store.Network.Arrive(store, Describe(command.Split("\r\n")[0]), cancellationToken);
-                if (HasEnded || (User.Length > 0 && _era != store.EraOf(User)))
+                try
                 {
-                    throw new IOException("Connection reset by peer");
+                    Serve(command, cancellationToken);
                 }
-
-                Run(command);
+                catch (IOException) when (!isFirst)
+                {
+                    // The client still gets the answers to its earlier commands.
+                    HasEnded = true;
+                    _answers.Writer.Complete();
+                    return default;
+                }
             }
         }
 
@@ -133,6 +138,17 @@ internal abstract partial class LineServer(MemoryStore store) : PipeWriter, IDup
 
     [GeneratedRegex(@"\{(\d+)(\+?)\}$")]
     private static partial Regex LiteralStart();
+
+    private void Serve(string command, CancellationToken stop)
+    {
+        store.Network.Arrive(store, Describe(command.Split("\r\n")[0]), stop);
+        if (HasEnded || (User.Length > 0 && _era != store.EraOf(User)))
+        {
+            throw new IOException("Connection reset by peer");
+        }
+
+        Run(command);
+    }
 
     private string? TakeCommand()
     {

@@ -26,6 +26,9 @@ internal sealed class MemoryNetwork(TimeProvider time) : HttpMessageHandler, IMa
     /// <summary>Each begins with the store's id: <c>old LIST "" "*"</c>, <c>new doveadm backup</c>, <c>old PUT hold</c>.</summary>
     public List<string> Requests { get; } = [];
 
+    /// <summary>How often a client has sent something, and so had to wait for a store.</summary>
+    public int RoundTrips { get; set; }
+
     /// <summary>For UIDVALIDITY and ids. It stands for clock and chance, and so does not go back with a disk.</summary>
     public uint NextNumber() => Interlocked.Increment(ref _lastNumber);
 
@@ -87,6 +90,7 @@ internal sealed class MemoryNetwork(TimeProvider time) : HttpMessageHandler, IMa
         var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken);
         lock (Gate)
         {
+            RoundTrips++;
             Arrive(store, store.Describe(request, body), cancellationToken);
             return store.Answer(request, body);
         }

@@ -189,6 +189,8 @@ internal sealed class MemoryReferenceStore : MemoryStore
             ("POST", ["pull"]) => Copies.Pull(user, Read<PullRequest>(body)),
             ("GET", ["pull"]) => Copies.Progress(user, Move()),
             ("GET", ["push", var folder]) => Copies.ListPushed(user, Move(), Number(folder), validity, !IsOlder && query["digests"] == "true"),
+            ("POST", ["lists"]) when !IsOlder =>
+                Array.ConvertAll(Read<PushedName[]>(body), name => Copies.ListPushed(user, Move(), name.Mailbox, name.UidValidity, false)),
             ("POST", ["push", var folder]) => Copies.Push(user, Move(), Number(folder), validity, body),
             ("POST", ["push"]) => Copies.EndPush(user, Move(), Read<PushEnd>(body)),
             ("GET", ["export"]) => Copies.Head(user, Move()),

@@ -11,7 +11,7 @@ public sealed class ReferenceContractTests
     [
         .. Pulled.Union(Pushed), "release", "unfence", "drop", "flag", "low-end", "compared-end",
         "no-lease", "purge", "proven-purge", "proven-drop",
-        "digests", "renumber", "lift", "merged", "erase",
+        "digests", "lists", "renumber", "lift", "merged", "erase",
     ];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -77,6 +77,7 @@ public sealed class ReferenceContractTests
             {
                 PullProgress pull => $"{pull.Phase} {pull.Hold is null}",
                 PushedMailbox copy => JsonSerializer.Serialize(copy, MoveJson.Default.PushedMailbox),
+                PushedMailbox[] copies => JsonSerializer.Serialize(copies, MoveJson.Default.PushedMailboxArray),
                 DeletionResult result => $"{result.Messages} {result.Octets} {result.SetAside} {result.Files.Count}",
                 false => "refused",
                 _ => "done",
@@ -122,6 +123,7 @@ public sealed class ReferenceContractTests
             "renumber" => await to.Client.ListPushedAsync(user, move, Inbox, 8, Stop),
             "pull" => await PullAsync(to.Client, user, new(move, from.Address)),
             "list" => await to.Client.ListPushedAsync(user, move, Inbox, 7, Stop),
+            "lists" => await to.Client.ListPushedAsync(user, move, [new(Inbox + 1, 9), new(Inbox, 7)], Stop),
             "push" => await to.Client.PushAsync(user, move, Inbox, 7, Body([0, 0, 0, 3, .. "a\r\n"u8], ""), Stop),
             "flag" => await to.Client.PushAsync(user, move, Inbox, 7, Body([255, 255, 255, 255], @"\Seen"), Stop),
             "end" => await to.Client.EndPushAsync(user, move, End(5), Stop),
