@@ -41,6 +41,25 @@ public abstract class ClearStoreSuite : HttpTierFixture
     }
 
     [Fact]
+    public async Task The_headers_of_an_event_stream_come_before_its_first_event()
+    {
+        var hasHeaders = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var store = await StartStoreAsync(async context =>
+        {
+            context.Response.ContentType = "text/event-stream";
+            await context.Response.Body.FlushAsync();
+            await hasHeaders.Task.WaitAsync(Patience);
+            await context.Response.WriteAsync("event: state\n\n");
+        });
+        using var request = Request(new Uri(User, "/v1/events"), Alice);
+
+        using var answer = await Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead).WaitAsync(Patience);
+        hasHeaders.SetResult();
+
+        Assert.Equal("event: state\n\n", await answer.Content.ReadAsStringAsync().WaitAsync(Patience));
+    }
+
+    [Fact]
     public async Task Connections_of_clients_and_to_stores_probe_a_silent_peer()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The test asks Linux for the options of sockets.");

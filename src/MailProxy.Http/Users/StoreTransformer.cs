@@ -104,8 +104,18 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
             httpContext.Response.ContentLength = null;
         }
 
+        if (isPassedOn && proxyResponse is not null && MayPause(httpContext.Response))
+        {
+            await httpContext.Response.Body.FlushAsync(CancellationToken.None);
+        }
+
         return isPassedOn;
     }
+
+    // The body of an event stream or a long poll may begin much later than its headers. A body of known length is ready,
+    // so its first bytes share a packet with the headers. YARP itself sends the headers of an upgrade.
+    private static bool MayPause(HttpResponse response) =>
+        response.ContentLength is null && response.StatusCode != StatusCodes.Status101SwitchingProtocols;
 
     // Many web applications do not know the scheme and the port that the client uses, and redirect to their own.
     private void StayAtProxy(HttpContext context)
