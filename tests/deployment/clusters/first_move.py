@@ -34,7 +34,7 @@ def follow_page(site: Site, users: Users) -> None:
     if _needs_host_name(site, target):
         said = site.expect("desk", script, _HOSTS_ADVICE, exit_code=1)
         address, name = said.partition(_HOSTS_ADVICE)[2].split()[:2]
-        site.run(target, "cat >>/etc/hosts", given=f"{address} {name.rstrip('.')}\n")
+        site.run(target, "cat >>/etc/hosts", given=f"{address} {name.rstrip('.;')}\n")
     site.expect("desk", script)
     require(site.store_of(ALICE) == target, f"Alice is not at {target}")
     require(any(subject.startswith("test ") for subject in users.read("proxy-1", ALICE)), "the first mail is lost")
