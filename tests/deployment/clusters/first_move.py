@@ -16,6 +16,7 @@ _HOSTS_ADVICE = "add this line to /etc/hosts at the Dovecot 2.3:"
 
 def follow_page(site: Site, users: Users) -> None:
     _write_users(site)
+    _let_consul_crash_once(site)
     if not site.shape.skips_lmtp_step:
         _keep_domain_in_lmtp(site)
     if site.shape.has_mta:
@@ -68,6 +69,15 @@ def _write_users(site: Site) -> None:
         return
     for user in ALICE, BOB:
         site.expect("desk", f"mailproxy user add {user} --users users.json", given=f"{PASSWORD}\n")
+
+
+def _let_consul_crash_once(site: Site) -> None:
+    """Consul 1.7.3 does that now and then, and no operator can correct it. The install of an earlier release fails then."""
+    if site.older:
+        return
+    folder = "/etc/systemd/system/mailproxy-consul.service.d"
+    lines = "[Service]\nExecStartPre=+/bin/sh -c 'test -e /run/crashed || { touch /run/crashed; false; }'\n"
+    site.run("proxy-1", f"mkdir -p {folder} && cat >{folder}/crash.conf && systemctl daemon-reload", given=lines)
 
 
 def _keep_domain_in_lmtp(site: Site) -> None:
