@@ -3,6 +3,7 @@ import contextlib
 
 from rigs.checks import Fault, require
 from rigs.manual import block_with, blocks
+from rigs.waiting import wait_for
 
 from . import first_move, rights
 from .site import ALICE, BOB, Site, with_machines
@@ -24,6 +25,7 @@ _OF_CONSUL = {
         key=$(grep -w encrypt $folder/etc/mailproxy-consul/consul.json | cut -d'"' -f4)
         ssh control-1 cat /var/lib/mailproxy-consul/serf/local.keyring | grep -qF $key""",
 }
+_HAS_LEADER = "consul acl token read -self -token $(grep -w master /etc/mailproxy-consul/consul.json | cut -d'\"' -f4)"
 
 
 def replace_all_secrets(site: Site, users: Users) -> None:
@@ -39,12 +41,17 @@ def replace_all_secrets(site: Site, users: Users) -> None:
     agents = [name for name, host in site.hosts.items() if host.roles != ("dovecot",)]
     renew, drop_acme, register = blocks("security.md", "A compromised machine", "sh")
     site.expect("desk", with_machines(renew, agents))
-    site.start_it("These nodes are in Consul")
+    site.run("proxy-1", "rm -rf /var/lib/mailproxy/*")  # A new system has no saved routes.
+    install, init_consul = site.starting_script().strip().rsplit("\n", 1)
+    site.expect("desk", install)
+    wait_for("Consul's leader", lambda: site.attempt("control-1", _HAS_LEADER).returncode == 0, interval=1)
+    require(site.attempt("proxy-1", "systemctl is-active mailproxy-proxy").returncode != 0, "a proxy serves without routes and locks")
+    site.expect("control-1", block_with("routing.md", "consul kv import @") + drop_acme)
+    site.expect("desk", init_consul, "These nodes are in Consul")
     for user in ALICE, BOB:
         # This mail may be deferred, but must neither bounce nor go to the wrong store.
         with contextlib.suppress(Fault):
             users.send("proxy-1", user)
-    site.expect("control-1", block_with("routing.md", "consul kv import @") + drop_acme)
     site.expect("control-1", register.replace("192.0.2.7", site.address("old")))
     users.trust_proxies()
     site.expect("control-1", "mailproxy locks", BOB)

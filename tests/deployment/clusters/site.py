@@ -94,10 +94,12 @@ class Site(contextlib.ExitStack):
     def start_it(self, text: str = "", exit_code: int = 0, *, for_cluster: str = "", for_consul: str = "") -> str:
         """Writes the cluster's file, and runs the commands of "Start it" for its machines, with these further options."""
         self.write_file()
-        script = with_machines(blocks(PAGE, "Start it", "sh")[0], list(self.hosts))
-        script = script.replace("init cluster cluster.json", f"init cluster cluster.json {for_cluster}")
+        script = self.starting_script().replace("init cluster cluster.json", f"init cluster cluster.json {for_cluster}")
         script = script.replace("init consul cluster.json", f"init consul cluster.json {for_consul}")
         return self.expect("desk", script, text, exit_code)
+
+    def starting_script(self) -> str:
+        return with_machines(blocks(PAGE, "Start it", "sh")[0], list(self.hosts))
 
     def store_of(self, user: str) -> str:
         return str(json.loads(self.run("proxy-1", f"mailproxy route {user} --json"))[0]["store"])
