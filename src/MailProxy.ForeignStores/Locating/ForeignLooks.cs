@@ -65,7 +65,9 @@ internal sealed class ForeignLooks(ForeignStoreAccess access, MoveContext contex
             return CannotAsk($"{store.Id} was not asked, because doveadm takes * and ? for wildcards.");
         }
 
-        var needs = StoreKinds.Of(server) == StoreKind.Dovecot ? "Name a file in Admin:DoveadmPasswordFile" : "For a Dovecot, register doveadm's port";
+        var needs = StoreKinds.Of(server) == StoreKind.Dovecot
+            ? "Ask at an operations node that has Admin:DoveadmPasswordFile"
+            : "For a Dovecot, register doveadm's port";
         return CannotAsk($"{store.Id} was not asked, because a login may create a mailbox there. {needs}, or run 'mailproxy locate' with --log-in.");
     }
 

@@ -71,7 +71,7 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
     /// <summary>If Consul has refused a proxy's own token, adds to an error how to give an operator's token.</summary>
     public string Explain(string error, Exception? cause) =>
         (cause as ConsulException ?? cause?.InnerException) is ConsulException { Fault: ConsulFault.Denied } && _settings is { HasOperatorToken: false }
-            ? $"{error.TrimEnd('.')}. This used the proxy's own token. Name a file with an operator's token "
+            ? $"{error.TrimEnd('.')}. This used the proxy's own token. Run the command at an operations node, or name a file with an operator's token "
                 + (running is null ? "by --set Admin:ConsulTokenFile=FILE." : $"in Admin:ConsulTokenFile of {_settings.Own.Node}.")
             : error;
 
