@@ -75,7 +75,7 @@ nav:
           - tls.md
           - mail-in.md
           - http.md
-          - Balancers, containers and systemd: repository/deploy/README.md
+          - Load balancers, containers and systemd: repository/deploy/README.md
           - sizing.md
       - Mail servers:
           - stores.md
