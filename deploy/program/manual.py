@@ -46,9 +46,9 @@ def run(program: str, *arguments: str) -> str:
 
 
 def sections(program: str, command: list[str]) -> dict[str, list[str]]:
-    """The lines below each heading of a command's help."""
+    """The lines below each heading of a command's help. The headings of groups are indented by one space, and left out."""
     found = re.findall(r"^(\w+):\n((?: .*\n?)+)", run(program, *command, "--help"), re.MULTILINE)
-    return {heading: [line.strip() for line in lines.splitlines()] for heading, lines in found}
+    return {heading: [line.strip() for line in lines.splitlines() if line.startswith("  ")] for heading, lines in found}
 
 
 def roff(text: str) -> str:

@@ -1,3 +1,5 @@
+using System.CommandLine.Help;
+
 namespace MailProxy.Commands;
 
 /// <summary>The program's command line. The exit code is 0 for success, 1 for failure and 2 for wrong usage.</summary>
@@ -8,10 +10,12 @@ internal static class MailProxyCommand
     public static async Task<int> RunAsync(string[] args)
     {
         var remote = new RemoteOptions();
+        var root = Create(remote);
+        args = CommandWords.Translate(root, args);
 
         // The parser would read a file for "--to @example.org".
         var hasDomain = args.Zip(args.Skip(1)).Any(pair => pair is ("--to" or "--from" or "--reason" or "lock" or "unlock", ['@', ..]));
-        var parsed = Create(remote).Parse(args, hasDomain ? new ParserConfiguration { ResponseFileTokenReplacer = null } : null);
+        var parsed = root.Parse(args, hasDomain ? new ParserConfiguration { ResponseFileTokenReplacer = null } : null);
         var (command, url) = (RemoteCommands.Find(parsed), parsed.Errors.Count == 0 ? remote.Url(parsed) : null);
         if (url is null && (parsed.Errors.Count > 0 || command is null || parsed.Action != command.Action))
         {
@@ -66,9 +70,39 @@ internal static class MailProxyCommand
 
     private static async Task<int> InvokeAsync(ParseResult parsed)
     {
+        var command = parsed.CommandResult.Command;
+        var wrongUsage = RemoteCommands.Find(parsed)?.Operation.FailureCode ?? 2;
+        var isWrong = parsed.Errors.Count > 0;
+
+        // After a word such as "user" alone, the list of its commands is the best answer.
+        var lacksCommand = isWrong && command.Action is null && parsed.UnmatchedTokens.Count == 0 && parsed.Errors.Count == 1;
+        if (isWrong && !lacksCommand)
+        {
+            return await CommandOutput.RefuseAsync(string.Join('\n', UsageError.Lines(parsed)), wrongUsage);
+        }
+
+        if (command is RootCommand && (lacksCommand || parsed.Action is HelpAction))
+        {
+            Print(CommandHelp.OfProgram(command, Console.IsOutputRedirected ? int.MaxValue : Console.WindowWidth));
+            return isWrong ? wrongUsage : 0;
+        }
+
         // The command line library must not end the process after a signal. A node handles signals itself, and may need minutes to stop.
         var exit = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
-        return parsed.Errors.Count > 0 ? RemoteCommands.Find(parsed)?.Operation.FailureCode ?? 2 : exit;
+        if (parsed.Action is HelpAction)
+        {
+            Print(CommandHelp.ExampleOf(RemoteCommands.PathOf(parsed)));
+        }
+
+        return isWrong ? wrongUsage : exit;
+    }
+
+    private static void Print(IEnumerable<string> lines)
+    {
+        foreach (var line in lines)
+        {
+            Console.WriteLine(line);
+        }
     }
 
     private static Command CreateProxy() => NodeCommand.Create<ProxyConfig>("proxy", "Run one proxy node.", ProxyHost.StartAsync);

@@ -14,7 +14,10 @@ internal static class NearestName
     {
         var word = Plain(written);
         var names = known.Select(name => (Name: name, Plain: Plain(name))).ToList();
-        var (nearest, distance) = names.Select(name => (name.Name, Distance: Distance(word, name.Plain))).OrderBy(name => name.Distance).FirstOrDefault();
+
+        // Of two names that are equally near, the one with the same beginning wins: "ofline" means offline, and not online.
+        var (nearest, distance) = names.OrderByDescending(name => word.AsSpan().CommonPrefixLength(name.Plain))
+            .Select(name => (name.Name, Distance: Distance(word, name.Plain))).OrderBy(name => name.Distance).FirstOrDefault();
         if (nearest is not null && distance <= Math.Max(1, word.Length / LettersPerMistake) && distance < word.Length)
         {
             return nearest;

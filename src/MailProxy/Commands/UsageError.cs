@@ -1,0 +1,63 @@
+namespace MailProxy.Commands;
+
+/// <summary>Explains a wrong command line in at most five lines.</summary>
+internal static class UsageError
+{
+    private const int MostErrors = 4;
+
+    // The words of doveadm and of other programs.
+    private static readonly Dictionary<string, string> Synonyms = new()
+    {
+        ["who"] = "sessions",
+        ["kick"] = "sessions kick",
+        ["reload"] = "proxies reload",
+        ["backends"] = "stores",
+        ["user list"] = "user find",
+        ["user kick"] = "sessions kick",
+        ["user delete"] = "user erase",
+        ["user remove"] = "user erase",
+    };
+
+    public static IEnumerable<string> Lines(ParseResult parsed)
+    {
+        var path = RemoteCommands.PathOf(parsed);
+        var problems = parsed.UnmatchedTokens is [var word, ..]
+            ? [Unknown(parsed.CommandResult.Command, path, word)]
+            : parsed.Errors.Select(error => error.Message).Distinct().Take(MostErrors);
+        return [.. problems, $"For the usage, run: {Join("mailproxy", path, "--help")}"];
+    }
+
+    private static string Unknown(Command command, string path, string word)
+    {
+        var problem = $"'{Join("mailproxy", path)}' has no {KindOf(command, word)} '{word}'.";
+        return HintFor(command, path, word) is { } hint ? $"{problem} Did you mean '{hint}'?" : problem;
+    }
+
+    private static string KindOf(Command command, string word)
+    {
+        if (word.StartsWith('-'))
+        {
+            return "option";
+        }
+
+        return command.Subcommands.Count > 0 && command.Arguments.Count == 0 ? "command" : "further argument";
+    }
+
+    private static string? HintFor(Command command, string path, string word)
+    {
+        if (word.StartsWith('-'))
+        {
+            return NearestName.Find(word.Split('=')[0], command.Options.Where(option => !option.Hidden).Select(option => option.Name));
+        }
+
+        if (Synonyms.TryGetValue(Join(path, word), out var ours))
+        {
+            return Join("mailproxy", ours);
+        }
+
+        var nearest = NearestName.Find(word, command.Subcommands.Where(other => !other.Hidden).Select(other => other.Name));
+        return nearest is null ? null : Join("mailproxy", path, nearest);
+    }
+
+    private static string Join(params string[] words) => string.Join(' ', words.Where(word => word.Length > 0));
+}
