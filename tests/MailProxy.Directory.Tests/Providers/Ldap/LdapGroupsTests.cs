@@ -39,7 +39,7 @@ public sealed class LdapGroupsTests : IAsyncDisposable
         }
 
         Group("all", [.. Enumerable.Range(0, count).Select(number => string.Create(CultureInfo.InvariantCulture, $"cn=u{number},{Base}"))]);
-        await using var directory = await StartAsync(options => options.Budget = TimeSpan.FromMinutes(1));
+        await using var directory = await StartAsync();
         Assert.Equal(count, (await LookUpAsync(directory, "all")).Users.Count);
     }
 
@@ -205,6 +205,7 @@ public sealed class LdapGroupsTests : IAsyncDisposable
         options =>
         {
             options.Member = "member";
+            (options.Budget, options.Timeout) = (TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(30));
             change?.Invoke(options);
         },
         _lines);
