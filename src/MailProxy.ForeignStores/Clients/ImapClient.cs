@@ -48,7 +48,7 @@ internal sealed class ImapClient(StoreWire wire) : IKeptSession
             Plan([]);
         }
 
-        var changesFolder = verb is "SELECT" or "EXAMINE" or "CLOSE" or "LOGOUT";
+        var changesFolder = ImapSession.ChangesFolder(verb);
         _examined = changesFolder ? null : _examined;
         var tag = await SendAsync(command, cancellationToken);
         var answer = await EndAsync([new(command, kind, take)], cancellationToken);

@@ -155,6 +155,9 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
         return now with { Messages = status.NumberOf("MESSAGES") == 0 ? [] : await ListMessagesAsync(now, status.NumberOf("MESSAGES"), hasGuids, stop) };
     }
 
+    /// <summary>True for a command after which another folder is open, or none.</summary>
+    public static bool ChangesFolder(string verb) => verb is "SELECT" or "EXAMINE" or "CLOSE" or "LOGOUT";
+
     /// <summary>Closes the open folder. It is first opened read-only, or else CLOSE would expunge (RFC 9051 6.4.1).</summary>
     public async Task LeaveAsync(Folder folder, CancellationToken stop)
     {
