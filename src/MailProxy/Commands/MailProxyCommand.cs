@@ -17,7 +17,7 @@ internal static class MailProxyCommand
         var hasDomain = args.Zip(args.Skip(1)).Any(pair => pair is ("--to" or "--from" or "--reason" or "lock" or "unlock", ['@', ..]));
         var parsed = root.Parse(args, hasDomain ? new ParserConfiguration { ResponseFileTokenReplacer = null } : null);
         var isWrong = UsageError.IsWrong(parsed);
-        var (command, url) = (RemoteCommands.Find(parsed), isWrong ? null : remote.Url(parsed));
+        var (command, url) = (RemoteCommands.Find(parsed), isWrong || parsed.Action is HelpAction ? null : remote.Url(parsed));
         if (url is null && (isWrong || command is null || parsed.Action != command.Action))
         {
             remote.ShortenHelp(isRemote: command is not null || parsed.CommandResult.Command is RootCommand);
@@ -31,8 +31,11 @@ internal static class MailProxyCommand
     }
 
     /// <summary>Runs <c>mailproxy proxy</c>. It does not set up the other commands, because their code would take megabytes of memory.</summary>
-    public static Task<int> RunProxyAsync(string[] args) =>
-        InvokeAsync(new RootCommand(Description) { CreateProxy() }.Parse(args));
+    public static Task<int> RunProxyAsync(string[] args)
+    {
+        var root = new RootCommand(Description) { CreateProxy() };
+        return InvokeAsync(root.Parse(CommandWords.Translate(root, args)));
+    }
 
     /// <summary>
     /// Parses the command line of a client of the admin API. Response files (<c>@FILE</c>) are not expanded, because a client must not be able to read the

@@ -1,3 +1,4 @@
+using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
 
@@ -23,7 +24,8 @@ internal static partial class UsageError
         ["user remove"] = "user erase",
     };
 
-    public static bool IsWrong(ParseResult parsed) => parsed.Errors.Count > 0 || MistakenOption(parsed) is not null;
+    public static bool IsWrong(ParseResult parsed) =>
+        parsed.Errors.Count > 0 || MistakenOption(parsed) is not null || AsksHelpForUnknownCommand(parsed);
 
     public static IEnumerable<string> Lines(ParseResult parsed)
     {
@@ -42,6 +44,13 @@ internal static partial class UsageError
             .FirstOrDefault(token => arguments.Contains(token) && OptionName().IsMatch(token.Value))?.Value;
     }
 
+    // With --help, the parser reports no error, and shows the help of the last command that it knows.
+    private static bool AsksHelpForUnknownCommand(ParseResult parsed) =>
+        parsed is { Action: HelpAction, UnmatchedTokens: [var word, ..] }
+        && !word.StartsWith('-') && TakesOnlyCommands(parsed.CommandResult.Command);
+
+    private static bool TakesOnlyCommands(Command command) => command.Subcommands.Count > 0 && command.Arguments.Count == 0;
+
     private static string Unknown(Command command, string path, string word)
     {
         var problem = $"'{Join("mailproxy", path)}' has no {KindOf(command, word)} '{word}'.";
@@ -55,7 +64,7 @@ internal static partial class UsageError
             return "option";
         }
 
-        return command.Subcommands.Count > 0 && command.Arguments.Count == 0 ? "command" : "further argument";
+        return TakesOnlyCommands(command) ? "command" : "further argument";
     }
 
     private static string? HintFor(Command command, string path, string word)
@@ -70,7 +79,8 @@ internal static partial class UsageError
             return Join("mailproxy", ours);
         }
 
-        var nearest = NearestName.Find(word, command.Subcommands.Where(other => !other.Hidden).Select(other => other.Name));
+        var names = command.Subcommands.Where(other => !other.Hidden).Select(other => other.Name);
+        var nearest = NearestName.Find(word, command is RootCommand ? names.Concat(CommandWords.OfProgram) : names);
         return nearest is null ? null : Join("mailproxy", path, nearest);
     }
 

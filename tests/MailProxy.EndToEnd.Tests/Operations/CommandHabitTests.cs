@@ -9,13 +9,27 @@ public sealed class CommandHabitTests
 {
     [Theory]
     [InlineData("help", "--help")]
-    [InlineData("help user move", "user move --help")]
-    [InlineData("user help", "user --help")]
-    [InlineData("user help move", "user move --help")]
+    [InlineData("help user move", "--help user move")]
+    [InlineData("user help", "--help user")]
+    [InlineData("user help move", "--help user move")]
     [InlineData("user why help", "user why help")]
     [InlineData("sessions help", "sessions help")]
+    [InlineData("status help", "--help status")]
+    [InlineData("domain list help", "--help domain list")]
+    [InlineData("--api https://a.example user help", "--help --api https://a.example user")]
+    [InlineData("mail --to help", "mail --to help")]
+    [InlineData("mail --to mail help", "mail --to mail help")]
+    [InlineData("--api https://a.example help", "--help --api https://a.example")]
+    [InlineData("--api-token-file help status", "--api-token-file help status")]
+    [InlineData("user why version", "user why version")]
+    [InlineData("sessions list list", "sessions list")]
+    [InlineData("stores list help", "--help stores")]
+    [InlineData("help stores list", "--help stores")]
     [InlineData("settings -n a.json", "settings a.json")]
     [InlineData("version", "--version")]
+    [InlineData("version --json", "--version")]
+    [InlineData("--api https://a.example version", "--version")]
+    [InlineData("mail list --since 2h", "mail --since 2h")]
     [InlineData("stores list", "stores")]
     [InlineData("operators list", "operators")]
     [InlineData("sessions list --json", "sessions --json")]
@@ -33,6 +47,9 @@ public sealed class CommandHabitTests
 
     [Theory]
     [InlineData("stauts", "'mailproxy' has no command 'stauts'. Did you mean 'mailproxy status'?")]
+    [InlineData("verison", "'mailproxy' has no command 'verison'. Did you mean 'mailproxy version'?")]
+    [InlineData("hlep", "'mailproxy' has no command 'hlep'. Did you mean 'mailproxy help'?")]
+    [InlineData("user mvoe --help", "'mailproxy user' has no command 'mvoe'. Did you mean 'mailproxy user move'?")]
     [InlineData("who", "'mailproxy' has no command 'who'. Did you mean 'mailproxy sessions'?")]
     [InlineData("kick alice", "'mailproxy' has no command 'kick'. Did you mean 'mailproxy sessions kick'?")]
     [InlineData("stores ofline a", "'mailproxy stores' has no command 'ofline'. Did you mean 'mailproxy stores offline'?")]
@@ -60,8 +77,18 @@ public sealed class CommandHabitTests
         Assert.Equal(isWrong, UsageError.IsWrong(MailProxyCommand.ParseRemote(typed.Split(' '))));
 
     [Theory]
+    [InlineData("user move --help")]
+    [InlineData("route a b --help")]
+    [InlineData("stores --frob --help")]
+    public void A_known_command_has_its_help_despite_wrong_arguments(string typed) =>
+        Assert.False(UsageError.IsWrong(MailProxyCommand.ParseRemote(typed.Split(' '))));
+
+    [Theory]
     [InlineData("stauts")]
     [InlineData("sessions --jsn")]
+    [InlineData("help stauts")]
+    [InlineData("user help mvoe")]
+    [InlineData("stauts --help")]
     public async Task The_program_answers_a_typo_with_two_lines_on_standard_error(string typed)
     {
         await using var process = MailProxyProcess.Start(typed.Split(' '));
@@ -78,6 +105,20 @@ public sealed class CommandHabitTests
         var listed = Regex.Matches(process.StandardOutput.Split("Commands:")[1], "^  ([a-z-]+) ", RegexOptions.Multiline).Select(row => row.Groups[1].Value);
         var commands = MailProxyCommand.Create(new RemoteOptions()).Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
         Assert.Equal(commands.Order(StringComparer.Ordinal), listed.Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("proxy help", "proxy")]
+    [InlineData("help help", "[command]")]
+    [InlineData("help user lock alice --reason", "user lock")]
+    [InlineData("help user lock --", "user lock")]
+    [InlineData("--api no-url help", "[command]")]
+    [InlineData("--api no-url user lock --help", "user lock")]
+    public async Task Help_runs_no_command_and_asks_no_node(string typed, string subject)
+    {
+        await using var process = MailProxyProcess.Start(typed.Split(' '));
+        Assert.Equal(0, await process.ExitAsync());
+        Assert.Contains($"Usage:\n  mailproxy {subject} ", process.StandardOutput, StringComparison.Ordinal);
     }
 
     [Fact]
