@@ -16,7 +16,9 @@ internal static class ForeignStoreSetup
         var setup = new StoreSetup(answers.Store.ToString().ToLowerInvariant(), ports, "starttls", """{ "Login": "password" }""");
         if (survey.Ports.Count == 0)
         {
-            Console.Error.WriteLine($"Warning: {answers.StoreAddress} does not answer at the ports of IMAP and POP3, so its certificate was not checked.");
+            Console.Error.WriteLine(
+                $"Warning: {answers.StoreAddress} does not answer at the ports of IMAP and POP3, "
+                + $"so its certificate was not checked: {survey.Problem}.");
         }
 
         // A store on this machine needs no TLS, because the traffic never leaves the machine.

@@ -7,7 +7,8 @@ namespace MailProxy.Setup;
 /// <summary>The result of probing a mail server: its open ports and its certificate.</summary>
 /// <param name="Ports">The standard ports that are open, keyed by service name.</param>
 /// <param name="Certificate">The certificate of its IMAP service; null if it showed none.</param>
-internal sealed record StoreSurvey(IReadOnlyDictionary<string, int> Ports, X509Certificate2? Certificate, SslPolicyErrors Errors)
+/// <param name="Problem">Why the probe of the first port has failed; null if it has not.</param>
+internal sealed record StoreSurvey(IReadOnlyDictionary<string, int> Ports, X509Certificate2? Certificate, SslPolicyErrors Errors, string? Problem)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
@@ -23,7 +24,8 @@ internal sealed record StoreSurvey(IReadOnlyDictionary<string, int> Ports, X509C
         var found = await Task.WhenAll(Standard.Select(service => LookAsync(host, service.Key, service.Value, limit.Token)));
         var shown = Array.Find(found, port => port.Certificate is not null);
         return new StoreSurvey(
-            found.Where(port => port.IsOpen).ToDictionary(port => port.Service, port => Standard[port.Service]), shown?.Certificate, shown?.Errors ?? default);
+            found.Where(port => port.IsOpen).ToDictionary(port => port.Service, port => Standard[port.Service]), shown?.Certificate, shown?.Errors ?? default,
+            found[0].Problem);
     }
 
     private static async Task<Port> LookAsync(string host, string service, int port, CancellationToken limit)
@@ -31,18 +33,18 @@ internal sealed record StoreSurvey(IReadOnlyDictionary<string, int> Ports, X509C
         var found = new Port(service);
         try
         {
-            using var client = new TcpClient();
-            await client.ConnectAsync(host, port, limit);
+            await using var stream = new NetworkStream(await Dialer.ConnectAsync(host, port, limit), ownsSocket: true);
             found.IsOpen = true;
-            if (service == "imaps" || (service == "imap" && await StartTlsAsync(client.GetStream(), limit)))
+            if (service == "imaps" || (service == "imap" && await StartTlsAsync(stream, limit)))
             {
-                await using var tls = new SslStream(client.GetStream());
+                await using var tls = new SslStream(stream);
                 await tls.AuthenticateAsClientAsync(new() { TargetHost = host.TrimEnd('.'), RemoteCertificateValidationCallback = found.Keep }, limit);
             }
         }
         catch (Exception exception) when (exception is SocketException or IOException or AuthenticationException or OperationCanceledException)
         {
             // After an error, the result contains whatever was found so far.
+            found.Problem = exception is OperationCanceledException ? $"timeout after {Patience.TotalSeconds:0} s" : exception.Message;
         }
 
         return found;
@@ -71,6 +73,8 @@ internal sealed record StoreSurvey(IReadOnlyDictionary<string, int> Ports, X509C
         public string Service => service;
 
         public bool IsOpen { get; set; }
+
+        public string? Problem { get; set; }
 
         public X509Certificate2? Certificate { get; private set; }
 

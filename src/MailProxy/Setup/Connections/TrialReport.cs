@@ -19,6 +19,11 @@ internal sealed class TrialReport(TextWriter output, CancellationToken stop)
     /// <summary>Says what to change if a store's port does not work.</summary>
     public static string AdviceFor(ProbeProblem? problem, EndpointHealth endpoint)
     {
+        if (problem?.IsLocal == true)
+        {
+            return "Check the store's address, and this machine's DNS, network and limits. Then try again.";
+        }
+
         if (problem?.IsOfCertificate == true)
         {
             return "Name the CA of its certificate in Stores:Tls:Authorities, or its CA and name in Stores:Access (docs/stores.md).";
@@ -84,8 +89,7 @@ internal sealed class TrialReport(TextWriter output, CancellationToken stop)
         $"{setting}: a TCP connection to {host}, port {port}", $"Start that server, open its firewall, or correct {setting}.",
         async limit =>
         {
-            using var client = new TcpClient();
-            await client.ConnectAsync(host, port, limit);
+            using var socket = await Dialer.ConnectAsync(host, port, limit);
             return null;
         });
 }

@@ -71,5 +71,18 @@ internal sealed record NewServer(string Id, string Address, IReadOnlyDictionary<
         return store;
     }
 
+    /// <exception cref="OperationException">The DNS has no address for the server's name.</exception>
+    public async Task RequireAddressAsync(CancellationToken stop)
+    {
+        try
+        {
+            await HostResolver.Shared.ResolveAsync(Address, stop);
+        }
+        catch (SocketException exception)
+        {
+            throw new OperationException($"Nothing was registered, because {exception.Message}. Correct the name, or this machine's DNS.");
+        }
+    }
+
     private static OperationException Wrong(string sentence) => new(sentence) { IsUsage = true };
 }

@@ -43,10 +43,9 @@ internal static class PortSearch
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(Patience);
-        using var client = new TcpClient();
         try
         {
-            await client.ConnectAsync(host, port, limit.Token);
+            using var socket = await Dialer.ConnectAsync(host, port, limit.Token);
             return null;
         }
         catch (SocketException exception)

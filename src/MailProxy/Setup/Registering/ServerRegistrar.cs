@@ -37,6 +37,7 @@ internal sealed class ServerRegistrar : IDisposable
         // Wrong words and a missing Consul are found before the ports take their time.
         server.ToStore();
         var registered = await _catalog.ListAsync(stop);
+        await server.RequireAddressAsync(stop);
         server = await PortSearch.CompleteAsync(WithLogin(server, config.Stores), stop);
         var earlier = RegistrationRules.EarlierOf(server, registered);
         if (RegistrationRules.Refusal(server, registered, earlier, mayReplace) is { } refusal)
