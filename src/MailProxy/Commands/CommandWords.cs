@@ -1,3 +1,4 @@
+using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 
 namespace MailProxy.Commands;
@@ -12,14 +13,9 @@ internal static class CommandWords
     public static string[] Translate(RootCommand root, string[] args)
     {
         // doveconf and postconf need -n for what "settings" always does.
-        if (args is ["settings", "-n", .. var rest])
+        if (CommandBefore("-n", root, args) is { Name: "settings" })
         {
-            return ["settings", .. rest];
-        }
-
-        if (CommandBefore("version", root, args) is RootCommand)
-        {
-            return ["--version"];
+            args = Without("-n", args);
         }
 
         // For a user named list, type "-- list".
@@ -32,13 +28,18 @@ internal static class CommandWords
         if (CommandBefore("help", root, args) is { Arguments.Count: 0 })
         {
             // At the end, it could be taken for an option's value, and the command would run.
-            return ["--help", .. Translate(root, Without("help", args))];
+            return Translate(root, ["--help", .. Without("help", args)]);
+        }
+
+        if (CommandBefore("version", root, args) is RootCommand)
+        {
+            return Parse(root, args).Action is HelpAction ? ["--help"] : ["--version"];
         }
 
         return args;
     }
 
-    // Returns null unless the word stands where a subcommand would. Options such as --api may come first, so the parser decides.
+    // Returns null unless only options stand between a command and the word. An option's value does not count, so the parser decides.
     private static Command? CommandBefore(string word, RootCommand root, string[] args)
     {
         var at = Array.IndexOf(args, word);
@@ -47,12 +48,15 @@ internal static class CommandWords
             return null;
         }
 
-        var parsed = root.Parse(args[..at], new ParserConfiguration { ResponseFileTokenReplacer = null });
-        var command = parsed.CommandResult.Command;
-        var followsCommand = parsed.Tokens is [] or [.., { Type: TokenType.Command }];
-        var followsOptionsOnly = command is RootCommand && parsed is { Tokens: [.., { Type: TokenType.Argument }], UnmatchedTokens: [] };
-        return followsCommand || followsOptionsOnly ? command : null;
+        var parsed = Parse(root, args[..(at + 1)]);
+        var arguments = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens);
+        var operands = arguments.Select(token => token.Value).Concat(parsed.UnmatchedTokens);
+        var isEscaped = parsed.Tokens.Any(token => token.Type == TokenType.DoubleDash);
+        return operands.SequenceEqual([word]) && !isEscaped ? parsed.CommandResult.Command : null;
     }
+
+    private static ParseResult Parse(RootCommand root, string[] args) =>
+        root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
 
     private static string[] Without(string word, string[] args)
     {
