@@ -72,17 +72,36 @@ internal static partial class ChangedSettings
             return Hidden;
         }
 
-        // A URL may have a password before its host, or a key in its query.
-        var url = Url().Match(text);
-        if (!url.Success)
+        // The value is not validated, so it may be an address in another program's form, or have a password that is not escaped.
+        var address = Address().Match(text);
+        if (!address.Success)
         {
             return text;
         }
 
-        var (login, query) = (url.Groups["login"].Success ? $"{Hidden}@" : "", url.Groups["query"].Success ? $"?{Hidden}" : "");
-        return $"{url.Groups["scheme"]}{login}{url.Groups["rest"]}{query}";
+        var (scheme, rest) = (address.Groups["scheme"].Value, address.Groups["rest"].Value);
+        var hostStart = rest.LastIndexOf('@') + 1;
+        var options = OptionsStart().Match(rest);
+        var login = hostStart > 0 ? $"{Hidden}@" : "";
+        if (!options.Success)
+        {
+            return $"{scheme}{login}{rest[hostStart..]}";
+        }
+
+        // The "@" may belong to an option, or the "?" to the password.
+        if (options.Index < hostStart)
+        {
+            return $"{scheme}{Hidden}";
+        }
+
+        return $"{scheme}{login}{rest[hostStart..options.Index]}{options.Value}{Hidden}";
     }
 
-    [GeneratedRegex(@"^(?<scheme>[A-Za-z][A-Za-z0-9+.-]*://)(?<login>[^?]*@)?(?<rest>[^?]*)(?<query>\?.*)?$", RegexOptions.Singleline)]
-    private static partial Regex Url();
+    // A URL, or a text that begins as "user:", "host:", "host/" or "host," does. Queries, filters and mail addresses do not.
+    [GeneratedRegex(@"^((?<scheme>[A-Za-z][A-Za-z0-9+.-]*://)|(?=[\w.@+\[-]*:|[\w.-]+[/,]))(?<rest>.*)$", RegexOptions.Singleline)]
+    private static partial Regex Address();
+
+    // A URL's query, or a password as in a connection string for Redis.
+    [GeneratedRegex(@"\?|password\s*=", RegexOptions.IgnoreCase)]
+    private static partial Regex OptionsStart();
 }

@@ -30,7 +30,27 @@ public sealed class ChangedSettingsTests : IDisposable
     [InlineData("Directory:Sql:ConnectionString=Host=db;Password=swordfish", "Directory:Sql:ConnectionString = (hidden)")]
     [InlineData("Telemetry:Headers:0=Authorization: swordfish", "Telemetry:Headers:0 = (hidden)")]
     [InlineData("Directory:HttpAuth:Urls:0=https://ann:p@ss@a.example/?key=1", "Directory:HttpAuth:Urls:0 = https://(hidden)@a.example/?(hidden)")]
+    [InlineData("Consul:Address=ann:swordfish@a.example:8500", "Consul:Address = (hidden)@a.example:8500")]
+    [InlineData("Relay:Postmaster=ann@a.example", "Relay:Postmaster = ann@a.example")]
+    [InlineData("Homes:Query=SELECT a::text WHERE b = @user AND c ? 'd'", "Homes:Query = SELECT a::text WHERE b = @user AND c ? 'd'")]
     public void A_changed_setting_is_listed_without_its_secret(string setting, string line) => Assert.Contains(line, LinesOf<ProxyConfig>(setting));
+
+    [Theory]
+    [InlineData("Directory:HttpAuth:Urls:0=https://ann:", "@a.example/auth")]
+    [InlineData("Directory:HttpAuth:Urls:0=https://a.example/auth?key=", "")]
+    [InlineData("Directory:HttpAuth:Urls:0=a.example:9000/auth?key=", "")]
+    [InlineData("Relay:Smarthost=ann@a.example:", "@b.example:587")]
+    [InlineData("Shared:Servers:0=redis://:", "@a.example")]
+    [InlineData("Shared:Servers:0=a.example:6379,password=", ",ssl=true")]
+    public void No_part_of_a_password_in_an_address_is_shown_even_if_the_address_is_invalid(string before, string after)
+    {
+        var random = new Random(1);
+        for (var round = 0; round < 50; round++)
+        {
+            var password = $"Z{random.GetString("Z?@:/#,;= ", random.Next(8))}Z";
+            Assert.DoesNotContain("Z", Assert.Single(LinesOf<ProxyConfig>(before + password + after)), StringComparison.Ordinal);
+        }
+    }
 
     [Fact]
     public void A_setting_that_is_written_with_its_default_is_not_listed() => Assert.Empty(LinesOf<ProxyConfig>("Rehearsal=2s", "Transport=auto"));
