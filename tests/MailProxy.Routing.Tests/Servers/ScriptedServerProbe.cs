@@ -22,6 +22,9 @@ internal sealed class ScriptedServerProbe : IServerProbe
     /// <summary>True if this proxy cannot try any server, as without the DNS.</summary>
     public bool IsInTrouble { get; set; }
 
+    /// <summary>True if no packet comes back from a silenced server, as behind a cut link.</summary>
+    public bool IsCutOff { get; set; }
+
     public int Probes { get; private set; }
 
     public void Silence(string server) => _silent[server] = true;
@@ -32,6 +35,11 @@ internal sealed class ScriptedServerProbe : IServerProbe
     {
         Probes++;
         var fails = IsInTrouble || _silent.ContainsKey(server.Server);
+        if (IsCutOff)
+        {
+            server.For(StoreService.Imap)!.IsCutOff = fails;
+        }
+
         return Task.FromResult(fails ? new ServerProblem(StoreService.Imap, "no answer") { IsLocal = IsInTrouble } : null);
     }
 

@@ -50,8 +50,22 @@ internal sealed class Roster
     /// <summary>The nodes that have a session in Consul.</summary>
     public IReadOnlySet<string> Running { get; }
 
-    /// <inheritdoc cref="VotersOf"/>
+    /// <summary>The running nodes whose reports of a failed server count. Those that serve nobody vote only if no other runs.</summary>
     public IReadOnlySet<string> Voters { get; }
+
+    /// <summary>How many of <see cref="Voters"/> must agree: most of all proxies, including the silent ones, or else all voters.</summary>
+    /// <remarks>
+    /// While a link is cut, Consul's gossip takes healthy agents for failed, which ends their sessions. That must not tip a tie.
+    /// </remarks>
+    public int VotesNeeded
+    {
+        get
+        {
+            var silent = Entries.Count(entry => entry is { ServesUsers: true, IsRunning: false });
+            var majority = ((Voters.Count + silent) / 2) + 1;
+            return Math.Clamp(Voters.Count, 1, majority);
+        }
+    }
 
     /// <summary>The proxies that Consul has as a service. The value is true if the checks pass.</summary>
     public IReadOnlyDictionary<string, bool> Registered { get; }
@@ -75,13 +89,6 @@ internal sealed class Roster
     public static Dictionary<string, ProxyDocument?> RunningIn(ConsulKeys keys, IEnumerable<KvPair> proxies) => proxies
         .Where(pair => pair.Session is not null).ToDictionary(pair => pair.Key[keys.Proxies.Length..], LiveProxies.Read, StringComparer.Ordinal);
 
-    /// <summary>The running nodes of which most must agree that a server has failed. Those that serve nobody vote only if no other runs.</summary>
-    public static HashSet<string> VotersOf(Dictionary<string, ProxyDocument?> reports)
-    {
-        var serving = reports.Where(report => report.Value?.ServesNobody != true).Select(report => report.Key).ToList();
-        return new(serving.Count > 0 ? serving : reports.Keys, StringComparer.Ordinal);
-    }
-
     /// <summary>Returns those proxies of <see cref="EpochsOf"/> that have not confirmed this epoch, in the order of their names.</summary>
     public List<UnconfirmedProxy> Unconfirmed(IReadOnlyDictionary<string, long> epochs, long epoch) =>
     [
@@ -97,6 +104,12 @@ internal sealed class Roster
         .Where(entry => entry.ServesUsers && (entry.Member is not null || areAllOnOne))
         .Where(entry => entry.Member?.Waived?.Contains(store) != true)
         .ToDictionary(entry => entry.Node, entry => entry.EpochOf(store), StringComparer.Ordinal);
+
+    private static HashSet<string> VotersOf(Dictionary<string, ProxyDocument?> reports)
+    {
+        var serving = reports.Where(report => report.Value?.ServesNobody != true).Select(report => report.Key).ToList();
+        return new(serving.Count > 0 ? serving : reports.Keys, StringComparer.Ordinal);
+    }
 }
 
 /// <param name="Document">The node's report while it runs, and otherwise its lasting entry. Null if there is none that can be read.</param>

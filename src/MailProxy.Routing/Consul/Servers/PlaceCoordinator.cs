@@ -111,7 +111,7 @@ internal sealed class PlaceCoordinator(
         if (StoppedIn(reported, store.Id).Count > 0)
         {
             // The reports of a minority must neither stop a takeover nor call an operator.
-            reported = WithMajority(scene, store.Id, await VotersAsync(cancellationToken));
+            reported = WithMajority(scene, store.Id, await Roster.ReadAsync(consul, keys, cancellationToken));
         }
 
         var waits = known is null ? [] : FailoverWait.Of(store.Id, known.Table, standing.Unconfirmed);
@@ -147,7 +147,7 @@ internal sealed class PlaceCoordinator(
         bool IsOverdue(UnconfirmedProxy proxy) => scene.Age >= (proxy.IsRunning ? ReportRunningAfter : ReportSilentAfter);
         var unconfirmed = roster.Unconfirmed(epochs, known?.Table.Epoch ?? 0);
         _standings[store.Id].Unconfirmed = unconfirmed.ConvertAll(proxy => proxy with { IsOverdue = IsOverdue(proxy) });
-        scene = WithMajority(scene with { Members = epochs }, store.Id, roster.Voters);
+        scene = WithMajority(scene with { Members = epochs }, store.Id, roster);
         var missing = roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node).ToList();
         var older = missing.Concat(roster.Entries.Where(entry => entry.Member is { KnowsSpreads: false }).Select(entry => entry.Node)).ToList();
         scene = scene with { HasOlderProxies = older.Count > 0 };
@@ -199,9 +199,6 @@ internal sealed class PlaceCoordinator(
         return null;
     }
 
-    private async Task<HashSet<string>> VotersAsync(CancellationToken cancellationToken) =>
-        Roster.VotersOf(Roster.RunningIn(keys, (await consul.Kv.ListAsync(keys.Proxies, default, cancellationToken)).Value));
-
     private static List<StoppedTakeover> StoppedIn(PlaceScene scene, string store) => scene.Table is not { } table ? [] :
     [
         .. from server in TakeoverBrake.Failing(scene, table)
@@ -245,8 +242,8 @@ internal sealed class PlaceCoordinator(
         };
     }
 
-    private PlaceScene WithMajority(PlaceScene scene, string store, IReadOnlySet<string> voters) =>
-        WithSilences(scene, store, voters.Contains, least: (voters.Count / 2) + 1);
+    private PlaceScene WithMajority(PlaceScene scene, string store, Roster roster) =>
+        WithSilences(scene, store, roster.Voters.Contains, least: roster.VotesNeeded);
 
     // A server is silent if enough of the proxies that count cannot log in there. The newest of their reports says what is wrong.
     private PlaceScene WithSilences(PlaceScene scene, string store, Func<string, bool> counts, int least = 1)
