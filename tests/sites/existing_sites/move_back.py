@@ -8,6 +8,7 @@ from rigs.dovecot import DOVEADM_PORTS
 from rigs.manual import blocks
 from rigs.processes import shell
 from rigs.site import PORTS
+from rigs.waiting import wait_for
 
 from .proxies import Cluster
 from .standby import USERS, start_pair
@@ -25,6 +26,12 @@ def signal_replicators(site: Cluster, name: str) -> None:
     pid = "$(doveadm -f tab process status replicator | tail -n +2 | cut -f 2)"
     for server in ("mail-1", "mail-2"):
         shell(f"kill -{name} {pid}", *site.inside(server))
+
+
+def is_dsync_running(site: Cluster) -> bool:
+    # A dsync holds the user's lock at one of the two servers, and deletes that file in the end.
+    has_lock = ["sh", "-c", f'test -e "$(doveadm user -f home {USER})/.dovecot-sync.lock"']
+    return any(subprocess.run([*site.inside(server), *has_lock]).returncode == 0 for server in ("mail-1", "mail-2"))
 
 
 def subjects_at(site: Cluster, server: str) -> list[str]:
@@ -68,6 +75,7 @@ def run(site: Cluster, options: argparse.Namespace) -> None:
 
     # A replication beside a purge brings a folder back by chance. So the replicators wait, and the test brings it back.
     signal_replicators(site, "STOP")
+    wait_for("the end of the replicators' dsyncs", lambda: not is_dsync_running(site))
     replicate(site)
     site.must_run("user", "move", USER, "other", "--purge")
     purge_returned_folder(site)
