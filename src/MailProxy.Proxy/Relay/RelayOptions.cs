@@ -131,7 +131,9 @@ public sealed class RelayOptions
             yield return error;
         }
 
-        if (Smarthost.Length > 0 && !TryParseSmarthosts(out _))
+        var hasValidHosts = TryParseSmarthosts(out var smarthosts)
+            && smarthosts.All(smarthost => Uri.CheckHostName(smarthost.Host) != UriHostNameType.Unknown);
+        if (Smarthost.Length > 0 && !hasValidHosts)
         {
             yield return $"{path}:{nameof(Smarthost)}: '{Smarthost}' is not host:port, like smtp.example.net:587, or several of them with commas in between.";
         }

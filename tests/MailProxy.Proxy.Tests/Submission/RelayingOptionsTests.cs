@@ -16,6 +16,7 @@ public sealed class RelayingOptionsTests
         Assert.Empty(new RelayOptions().Validate("Relay"));
         Assert.Empty(new MilterOptions().Validate("Milter"));
         Assert.Empty(new RelayOptions { Smarthost = "a.example:25, [2001:db8::1]:587" }.Validate("Relay"));
+        Assert.Empty(new RelayOptions { Smarthost = "[a.example]:25, mail_relay_1:25, a.example.:25" }.Validate("Relay"));
         Assert.Empty(new MilterServerOptions { Name = "m", Address = "[::1]:8891" }.Validate("M"));
         Assert.Empty(new MilterServerOptions { Name = "m", Address = "unix:/run/m.sock" }.Validate("M"));
     }
@@ -34,6 +35,9 @@ public sealed class RelayingOptionsTests
     [Theory]
     [InlineData("a.example", "", "", false, "Relay:Smarthost")]
     [InlineData("a.example:25,", "", "", false, "Relay:Smarthost")]
+    [InlineData("smtp://a.example:25", "", "", false, "Relay:Smarthost")]
+    [InlineData("ann:secret@a.example:25", "", "", false, "Relay:Smarthost")]
+    [InlineData("a.example:25 b.example:25", "", "", false, "Relay:Smarthost")]
     [InlineData("a.example:25", "mail-relay", "", false, "Relay:PoolService")]
     [InlineData("", "mail relay", "", false, "Relay:PoolService")]
     [InlineData("", "mail-relay", "proxy", false, "Relay:PasswordFile")]
