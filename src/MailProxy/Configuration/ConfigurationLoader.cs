@@ -92,7 +92,7 @@ internal static class ConfigurationLoader
         var config = new T();
         Without(root, [.. errors.Select(SettingOrigins.PathOf)]).Bind(config);
         ConfigPaths.Resolve(config, Path.GetDirectoryName(file)!);
-        return (config, new SettingOrigins(read, values));
+        return (config, new SettingOrigins(read, values, root));
     }
 
     private static void RefuseOtherFile(string file, ConfigFile read)

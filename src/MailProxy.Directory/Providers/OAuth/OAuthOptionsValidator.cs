@@ -19,7 +19,7 @@ internal static class OAuthOptionsValidator
     {
         if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https"))
         {
-            return $"'{HeaderText.Printable(url, 100)}' is not an http or https URL";
+            return "is not an http or https URL";
         }
 
         if (uri.UserInfo.Length > 0 || uri.Fragment.Length > 0)
@@ -30,7 +30,7 @@ internal static class OAuthOptionsValidator
         var isLocal = uri.Host == "localhost" || (IPAddress.TryParse(uri.Host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address));
         return uri.Scheme == "https" || isLocal || allowHttp
             ? null
-            : $"'{HeaderText.Printable(url, 100)}' is not encrypted, so an attacker in the network could have forged tokens accepted; use https, or set {nameof(OAuthOptions.AllowHttp)}";
+            : $"is not encrypted, so an attacker in the network could have forged tokens accepted; use https, or set {nameof(OAuthOptions.AllowHttp)}";
     }
 
     private static IEnumerable<string> OfSource(OAuthOptions options)

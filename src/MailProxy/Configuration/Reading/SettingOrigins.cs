@@ -1,19 +1,23 @@
+using Microsoft.Extensions.Configuration;
+
 namespace MailProxy.Configuration.Reading;
 
 /// <summary>Finds where a setting was written: in a line of the file, in the environment or on the command line.</summary>
 /// <param name="overrides">The values of the option <c>--set</c>. The keys are the paths of the settings.</param>
-internal sealed class SettingOrigins(ConfigFile file, IReadOnlyDictionary<string, string?> overrides)
+/// <param name="settings">The values from all three places.</param>
+internal sealed class SettingOrigins(ConfigFile file, IReadOnlyDictionary<string, string?> overrides, IConfiguration settings)
 {
     private readonly List<string> _environment = [.. Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(entry => (string)entry.Key)
         .Where(name => name.StartsWith(ConfigurationLoader.EnvironmentPrefix, StringComparison.OrdinalIgnoreCase))];
 
     /// <summary>
     /// Extends each error or warning to say where its setting was written: in a line of the file, in the environment or on the command line. Sorts the errors
-    /// and warnings by line.
+    /// and warnings by line, and hides the secrets in them.
     /// </summary>
     public IReadOnlyList<string> Place(IEnumerable<string> sentences) =>
         [.. sentences.Select(sentence => (Sentence: sentence, Line: LineOf(PathOf(sentence)))).OrderBy(entry => entry.Line)
-            .Select(entry => Prefix(PathOf(entry.Sentence), entry.Line) + entry.Sentence)];
+            .Select(entry => Prefix(PathOf(entry.Sentence), entry.Line) + entry.Sentence)
+            .Select(sentence => SettingSecrets.HideInMessage(sentence, settings.AsEnumerable()))];
 
     /// <summary>Returns the setting at the beginning of an error or warning, such as <c>Listeners:0:Port</c>.</summary>
     public static string PathOf(string sentence) => sentence.Split(": ", 2)[0];

@@ -53,7 +53,7 @@ internal sealed class ClusterFile
 
         if (errors.Count > 0)
         {
-            throw new InvalidConfigurationException(path, new SettingOrigins(file, new Dictionary<string, string?>()).Place(errors));
+            throw new InvalidConfigurationException(path, new SettingOrigins(file, new Dictionary<string, string?>(), root).Place(errors));
         }
 
         cluster._text = Parse(ConfigText.Read(path).Octets);

@@ -9,10 +9,10 @@ public sealed class OAuthOptionsTests
     public static TheoryData<string, Action<OAuthOptions>> Wrong => new()
     {
         { "Issuer: name the issuer", options => options.Issuer = "" },
-        { "Issuer: 'http://login.example.org' is not encrypted", options => options.Issuer = "http://login.example.org" },
-        { "Issuer: 'login' is not an http or https URL", options => options.Issuer = "login" },
+        { "Issuer: is not encrypted", options => options.Issuer = "http://login.example.org" },
+        { "Issuer: is not an http or https URL", options => options.Issuer = "login" },
         { "Audiences: name the audiences", options => options.Audiences = [] },
-        { "JwksUrl: 'file:///etc/keys' is not an http", options => options.JwksUrl = "file:///etc/keys" },
+        { "JwksUrl: is not an http", options => options.JwksUrl = "file:///etc/keys" },
         { "JwksUrl: must not contain a password", options => options.JwksUrl = "https://user:secret@login.example.org/keys" },
         { "JwksUrl: DiscoveryUrl and JwksUrl exclude",
             options => (options.DiscoveryUrl, options.JwksUrl) = ("https://login.example.org/a", "https://login.example.org/b") },
@@ -27,7 +27,7 @@ public sealed class OAuthOptionsTests
         { "Domains: 'a b' is not a domain", options => options.Domains = ["a b"] },
         { "Domains: 'staff' knows", options => (options.Users, options.Domains) = ("staff", ["example.org"]) },
         { "Introspection: give ClientId", options => options.Introspection.Urls = ["https://login.example.org/i"] },
-        { "Introspection:Urls:0: 'http://login.example.org/i' is not encrypted", options => options.Introspection.Urls = ["http://login.example.org/i"] },
+        { "Introspection:Urls:0: is not encrypted", options => options.Introspection.Urls = ["http://login.example.org/i"] },
         { "Introspection:Connections: give", options => options.Introspection.Connections = 0 },
         { "Introspection:ClientSecretFile: '/nowhere/secret' cannot", options => options.Introspection.ClientSecretFile = "/nowhere/secret" },
         { "KeyFile: '/nowhere/keys' cannot", options => options.KeyFile = "/nowhere/keys" },
