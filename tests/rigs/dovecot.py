@@ -52,6 +52,15 @@ def start_by_manual(site: Site, name: str, lines: str, version: Version = "2.3",
     _start(site, name, version, mail)
 
 
+def start_replica(site: Site, name: str, lines: str) -> None:
+    """Starts or restarts one of two replicating Dovecots 2.3, as start_by_manual does. Its name becomes its host name.
+
+    dsync locks a user at the server whose host name sorts first. With equal names, each end would lock for itself."""
+    site.write(f"{name}/etc/dovecot.conf", lines)
+    site.write(f"{name}/hosts", f"{Path('/etc/hosts').read_text()}\n127.0.1.1 {name}\n")
+    _start(site, name, "2.3", None, f"hostname {name}; mount --bind {name}/hosts /etc/hosts")
+
+
 def start_stock(site: Site, name: str, accounts: Sequence[Account] = (), *, version: Version = "2.3",
                 mail_format: str | None = None, plugins: Sequence[Plugin] = (), offers_sasl: bool = False,
                 lines: str = "", mail: str | None = None) -> None:
@@ -122,7 +131,7 @@ def _format_lines(version: Version, mail_format: str | None) -> str:
     return f"mail_driver = {mail_format}\nmail_path = {path}\nmail_inbox_path =\n"
 
 
-def _start(site: Site, name: str, version: Version, mail: str | None) -> None:
+def _start(site: Site, name: str, version: Version, mail: str | None, first_lines: str = "") -> None:
     with open(site.folder / name / "etc/dovecot.conf", "a") as configuration:
         configuration.write(f"\nlisten = {site.address_of(name)}\nlog_path = /etc/dovecot/log\n")
     site.write(f"{name}/etc/masters", f"{MASTER_USER}:{{PLAIN}}{MASTER_PASSWORD}\n")
@@ -138,6 +147,7 @@ def _start(site: Site, name: str, version: Version, mail: str | None) -> None:
         root = shlex.quote(str(DEBIAN_13))
         enter = f"mount --rbind /dev {root}/dev; mount -t proc proc {root}/proc; mount -t tmpfs tmp {root}/tmp; chroot {root}"
     site.start_apart(name, f"""
+        {first_lines}
         install -d -o {VMAIL} -g {VMAIL} {mail}
         install -d -g mail -m 2775 {name}/mail
         for folder in var run; do mount -t tmpfs -o mode=755 $folder {root}/$folder; done

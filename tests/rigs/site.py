@@ -29,7 +29,7 @@ class Site:
     certificate_days = 2
     _subnet = "127.0.0"
     _first_host = 10
-    _server_namespaces: tuple[str, ...] = ("--mount", "--pid")
+    _server_namespaces: tuple[str, ...] = ("--mount", "--pid", "--uts")
 
     def __init__(self, folder: str | Path) -> None:
         namespaces.require_own("--net")
@@ -93,11 +93,12 @@ class Site:
         self.processes[name] = processes.start(words, self.folder / f"{name}.log", cwd=self.folder)
 
     def start_apart(self, name: str, script: str, *ports: int) -> None:
-        """Starts or restarts a script with mounts and processes of its own, and waits for its ports."""
+        """Starts or restarts a script with mounts, processes and a host name of its own, and waits for its ports."""
         if name in self.processes:
             self.kill(name, *ports)
         # The shell must stay the first process: one that changes its user would no longer be killed with its parent.
-        self.start(name, *self.way_to(name), *namespaces.new(*namespaces.OWN_PROCESSES), "sh", "-ec", f"{script}\nexit")
+        apart = namespaces.new("--uts", *namespaces.OWN_PROCESSES)
+        self.start(name, *self.way_to(name), *apart, "sh", "-ec", f"{script}\nexit")
         for port in ports:
             processes.wait_for_port(port, self.processes[name], self.folder / f"{name}.log", self.address_of(name))
 
@@ -149,7 +150,7 @@ class BridgedSite(Site):
     own_address = PROXIES[0]
     _subnet = "192.0.2"
     _first_host = 21
-    _server_namespaces = ("--net", "--mount", "--pid")
+    _server_namespaces = ("--net", "--mount", "--pid", "--uts")
 
     def __init__(self, folder: str | Path, *clients: str) -> None:
         """The script gets the addresses of the proxies, and those of `clients`."""

@@ -27,6 +27,7 @@ public sealed class NamespaceToolTests
     [InlineData("enter 1 $apart --net -- echo ran", Refused)]
     [InlineData("enter $$ $beside --net -- echo ran", Refused)]
     [InlineData("enter $$ $apart --all -- echo ran", Refused)]
+    [InlineData("enter $$ $apart --net --uts -- echo ran", Refused)]
     [InlineData("enter $$ '' --net -- echo ran", Refused)]
     [InlineData("enter $$ $apart -- echo ran", Refused)]
     public async Task Only_a_rigs_own_process_with_its_own_namespaces_is_entered(string arguments, int exitCode)

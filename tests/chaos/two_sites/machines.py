@@ -31,7 +31,7 @@ class Machines(Site):
 
     own_address = CLIENTS_ADDRESS
     _subnet = "192.0.2"
-    _server_namespaces = ("--net", "--mount", "--pid")
+    _server_namespaces = ("--net", "--mount", "--pid", "--uts")
 
     def __init__(self, folder: str | Path) -> None:
         super().__init__(folder)
@@ -141,5 +141,5 @@ class Machines(Site):
         for line in blocks(PAGE, "Stores", "ini")[0].splitlines():
             key, value = line.split(" = ")
             processes.shell(f"echo {value} >/proc/sys/{key.replace('.', '/')}", *self.way_to(name))
-        dovecot.start_by_manual(self, name, files.dovecot_lines(HOSTS[name]))
+        dovecot.start_replica(self, name, files.dovecot_lines(HOSTS[name]))
         self.write(f"{name}/way", shlex.join(self.inside(name)))

@@ -5,6 +5,7 @@ import json
 import os
 import random
 import shlex
+import subprocess
 import time
 
 from rigs import dovecot
@@ -46,7 +47,7 @@ class Pair:
     def start(self, name: str) -> None:
         lines = blocks("standby.md", "With the replicator of Dovecot 2.3")[0].replace("mail-2.example.org", self.site.address_of(OTHER[name]))
         self.write_users(name)
-        dovecot.start_by_manual(self.site, name, f"{lines}{dovecot.manual_lines()}imap_id_send = name {name}\n")
+        dovecot.start_replica(self.site, name, f"{lines}{dovecot.manual_lines()}imap_id_send = name {name}\n")
         self.site.write(f"{name}/way", shlex.join(self.site.inside(name)))
 
     def fail(self, name: str, how: str) -> None:
@@ -176,6 +177,8 @@ def start_pair(site: Cluster, meta: dict[str, str]) -> Pair:
     for name, role in {"mail-1": {}, "mail-2": {"role": "standby"}}.items():
         pair.start(name)
         site.register_server("mail", name, PORTS | meta | {"spread": "standby"} | role)
+    host_names = {subprocess.check_output([*site.inside(name), "dovecot", "--hostdomain"]) for name in OTHER}
+    require(len(host_names) == 2, f"both servers have the host name {host_names}")
     consul("kv/mailproxy/domains/example.org", "mail")
     for number in range(2):
         site.start_proxy(number, {
