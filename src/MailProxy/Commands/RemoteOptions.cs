@@ -53,7 +53,8 @@ internal sealed class RemoteOptions
         var failure = RemoteCommands.Find(parsed)?.Operation.FailureCode ?? 1;
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
         {
-            return await CommandOutput.RefuseAsync($"--api: '{text}' is not a URL like https://proxy-1.internal:8443.", failure);
+            var shown = SettingSecrets.HideInAddress(text);
+            return await CommandOutput.RefuseAsync($"--api: '{shown}' is not a URL like https://proxy-1.internal:8443.", failure);
         }
 
         if (RemoteCommands.Refusal(parsed) is { } refusal)

@@ -1,4 +1,5 @@
 using MailProxy.Configuration;
+using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
 using Xunit;
 
@@ -49,5 +50,21 @@ public sealed class SecretsInErrorsTests : IDisposable
             () => ConfigurationLoader.Load<ProxyConfig>(_folder.File("node.json"), []));
 
         Assert.Contains($"line 1, Consul:Address: '{shown}' is not", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("CONSUL_HTTP_ADDR=http://ann:swordfish@127.0.0.1:1", "check", "FILE")]
+    [InlineData("MAILPROXY_API=ann:swordfish@127.0.0.1:1", "status")]
+    [InlineData("UNUSED=", "check", "FILE", "--set", "smtp://ann:swordfish@127.0.0.1:1")]
+    public async Task A_password_from_outside_the_file_is_not_repeated(string variable, params string[] words)
+    {
+        await File.WriteAllTextAsync(_folder.File("node.json"), "{}");
+        string[] arguments = [.. words.Select(word => word == "FILE" ? _folder.File("node.json") : word)];
+
+        await using var process = MailProxyProcess.StartWithin(["env", variable], arguments);
+
+        Assert.NotEqual(0, await process.ExitAsync());
+        Assert.Contains("(hidden)@127.0.0.1:1", process.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("swordfish", process.Output, StringComparison.Ordinal);
     }
 }

@@ -2,7 +2,7 @@ namespace MailProxy.Directory.Providers.AuthHttp;
 
 [SuppressMessage("Reliability", "CA1001", Justification = "A semaphore without a wait handle has nothing to dispose, and a late login gives its place back.")]
 internal sealed class AuthService(Uri url, HttpMessageInvoker client, HttpAuthOptions options, ILogger logger, TimeProvider time)
-    : DirectoryServer(url.AbsoluteUri, options.ShortestPause, options.LongestPause, time)
+    : DirectoryServer(url.GetLeftPart(UriPartial.Path), options.ShortestPause, options.LongestPause, time)
 {
     private readonly Admission _admission = new(options.Connections, options.Waiting);
     private readonly KeyValuePair<string, string>[] _headers = [.. options.HeaderPairs];

@@ -19,7 +19,9 @@ internal static partial class SettingSecrets
     /// <param name="settings">All values of the configuration, by their paths.</param>
     public static string HideInMessage(string message, IEnumerable<KeyValuePair<string, string?>> settings)
     {
-        foreach (var value in settings.Select(setting => setting.Value).OfType<string>())
+        // This variable stands in for Consul:Address.
+        var values = settings.Select(setting => setting.Value).Append(Environment.GetEnvironmentVariable("CONSUL_HTTP_ADDR"));
+        foreach (var value in values.OfType<string>())
         {
             message = message.Replace($"'{value}'", $"'{HideInAddress(value)}'", StringComparison.Ordinal);
         }
@@ -27,7 +29,8 @@ internal static partial class SettingSecrets
         return message;
     }
 
-    private static string HideInAddress(string text)
+    /// <summary>Returns an address without its login and options, and any other text as it is.</summary>
+    public static string HideInAddress(string text)
     {
         // The value is not validated, so it may be an address in another program's form, or have a password that is not escaped.
         var address = Address().Match(text);

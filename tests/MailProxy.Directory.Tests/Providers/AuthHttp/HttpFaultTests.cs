@@ -42,6 +42,20 @@ public sealed class HttpFaultTests
         { "", "" },
     };
 
+    [Fact]
+    public async Task A_key_in_the_query_is_neither_logged_nor_reported()
+    {
+        await using var service = new AuthHttpService(_ => Status("503 Busy"));
+        await using var rig = new HttpAuthRig(null, service.Url + "?key=swordfish");
+        await rig.Directory.StartAsync(default);
+
+        var result = await rig.LogInAsync();
+
+        Assert.StartsWith(service.Url + ": ", result.Detail, StringComparison.Ordinal);
+        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains(service.Url, StringComparison.Ordinal));
+        Assert.DoesNotContain(rig.Log.Entries, entry => entry.Text.Contains("swordfish", StringComparison.Ordinal));
+    }
+
     [Theory]
     [MemberData(nameof(Unusable))]
     public async Task An_invalid_answer_is_a_temporary_fault_with_a_reason(string answer, string reason)
