@@ -16,7 +16,7 @@ internal sealed class TelemetryExport : IDisposable
 
     private TelemetryExport(TelemetryOptions options, string node, ILogger logger, TimeProvider time)
     {
-        _faults = new ExportFaults(options.Collector, logger, time);
+        _faults = new ExportFaults(UrlOf(options), logger, time);
         var resource = ResourceBuilder.CreateEmpty()
             .AddService("mailproxy", serviceVersion: ProgramVersion.Text, autoGenerateServiceInstanceId: false, serviceInstanceId: node);
         _metrics = !options.Metrics ? null : Sdk.CreateMeterProviderBuilder()
@@ -54,13 +54,17 @@ internal sealed class TelemetryExport : IDisposable
         _faults.Dispose();
     }
 
+    // .NET never sends the login in a URL, and the exporter's errors would repeat it.
+    private static string UrlOf(TelemetryOptions options) =>
+        new Uri(options.Collector).GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped).TrimEnd('/');
+
     private static void Configure(OtlpExporterOptions exporter, TelemetryOptions options, string signal)
     {
-        var collector = new Uri(options.Collector);
+        var collector = UrlOf(options);
         exporter.Protocol = options.Protocol == CollectorProtocol.Grpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf;
 
         // By HTTP, each kind of data has its own path (https://opentelemetry.io/docs/specs/otlp/#otlphttp-request).
-        exporter.Endpoint = options.Protocol == CollectorProtocol.Grpc ? collector : new Uri($"{options.Collector.TrimEnd('/')}/v1/{signal}");
+        exporter.Endpoint = new Uri(options.Protocol == CollectorProtocol.Grpc ? collector : $"{collector}/v1/{signal}");
 
         // The exporter wants pairs like "name=value,name=value", with special characters percent-encoded.
         exporter.Headers = string.Join(',', options.Headers.Select(header =>

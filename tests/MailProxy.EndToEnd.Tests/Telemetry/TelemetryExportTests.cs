@@ -51,17 +51,18 @@ public sealed class TelemetryExportTests : IDisposable
     }
 
     [Fact]
-    public async Task An_unreachable_collector_is_logged_and_logins_go_on()
+    public async Task An_unreachable_collector_is_logged_without_its_password_and_logins_go_on()
     {
         using var port = new HeldPort();
         await using var store = new GreetingStore { Answers = true };
-        var configuration = await ConfigureAsync(
-            store, new { Collector = string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port.Port}"), Interval = "00:00:01" });
+        var collector = string.Create(CultureInfo.InvariantCulture, $"http://ann:swordfish@127.0.0.1:{port.Port}");
+        var configuration = await ConfigureAsync(store, new { Collector = collector, Interval = "00:00:01" });
         await using var proxy = await SmallProxy.StartAsync(configuration);
         await proxy.Process.SeeAsync($"Telemetry does not reach the collector http://127.0.0.1:{port.Port}");
         using var client = await PlainClient.ConnectAsync(proxy.Port);
         await client.SayAsync("a LOGIN alice@example.org secret\r\n");
         await client.SeeAsync("a OK");
+        Assert.DoesNotContain("swordfish", proxy.Process.Output, StringComparison.Ordinal);
     }
 
     private async Task<string> ConfigureAsync(GreetingStore store, object telemetry)
