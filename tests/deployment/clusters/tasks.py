@@ -1,5 +1,6 @@
 """Runs the manual's task pages on a cluster with the machines of docs/cluster.md, and judges each by its effect."""
 import contextlib
+import json
 import re
 
 from rigs.checks import Fault, require
@@ -21,6 +22,31 @@ def restore_routes(site: Site, users: Users) -> None:
     require(site.store_of(ALICE) == "old", "Alice's pin is still there")
     site.expect("control-1", block_with("routing.md", "consul kv import @"))
     require(site.store_of(ALICE) == "store-1", "the backup lacks Alice's pin")
+    users.require_served()
+
+
+def wait_for_proxy_without_routes(site: Site, users: Users) -> None:
+    """A proxy is listed in Consul before it reads the routes, and opens its ports only afterwards."""
+    token = "-token " + site.run("desk", "cat cluster/secrets/consul-management.token").strip()
+    own = json.loads(site.run("proxy-2", "consul acl token read -self -format json -token-file /etc/mailproxy/consul.token"))
+    rules = 'key "mailproxy/slots" { policy = "deny" }'
+    site.run("control-1", f"consul acl policy create {token} -name no-slots -rules '{rules}'")
+    site.run("control-1", f"consul acl token update {token} -id {own['AccessorID']} -merge-policies -policy-name no-slots")
+    read_slots = "consul kv get -token-file /etc/mailproxy/consul.token mailproxy/slots 2>&1"
+    wait_for("the token to lose its right", lambda: "403" in site.attempt("proxy-2", read_slots).stdout)
+    site.run("proxy-2", "systemctl stop mailproxy-proxy; rm -r /var/lib/mailproxy/*; systemctl start --no-block mailproxy-proxy")
+    read_listing = f"consul kv get {token} mailproxy/proxies/proxy-2"
+    wait_for("proxy-2 to be listed", lambda: ":8083" in site.attempt("control-1", read_listing).stdout)
+    site.expect("desk", "mailproxy init consul cluster.json --wait 1", "not in Consul yet: proxy-2.", 1)
+
+    # Proxies without a health port never register their service, so the command must not wait for that.
+    file = site.run("desk", "cat cluster.json")
+    site.run("desk", "cat >cluster.json", given=json.dumps(json.loads(file) | {"Proxy": {"Http": {"Admin": ""}}}))
+    site.expect("desk", "mailproxy init consul cluster.json", "These nodes are in Consul")
+    site.run("desk", "cat >cluster.json", given=file)
+
+    site.run("control-1", f"consul acl policy delete {token} -name no-slots")
+    site.expect("desk", "mailproxy init consul cluster.json", "These nodes are in Consul")
     users.require_served()
 
 

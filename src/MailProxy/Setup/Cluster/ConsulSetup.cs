@@ -159,10 +159,24 @@ internal sealed class ConsulSetup(ClusterFile cluster, TimeSpan patience, TextWr
         }
     }
 
-    private static async Task<IEnumerable<string>> ListRunningAsync(ClusterAdmin admin, CancellationToken stop)
+    private async Task<IEnumerable<string>> ListRunningAsync(ClusterAdmin admin, CancellationToken stop)
     {
         var proxies = (await admin.Proxies.ListAsync(stop)).Where(proxy => !proxy.HasLostConsul && proxy.Admin is not null);
         var stores = (await admin.StoresAsync(stop)).Where(store => store.Health == StoreState.Online);
-        return proxies.Select(proxy => proxy.Node).Concat(stores.Select(store => store.Id));
+        return proxies.Select(proxy => proxy.Node).Concat(stores.Select(store => store.Id)).Except(await ListStartingAsync(admin, stop));
+    }
+
+    // A proxy is listed before it reads the routes, and registers its service when its ports are open.
+    // The service's check is ignored, because it fails until a new cluster has a store.
+    private async Task<IEnumerable<string>> ListStartingAsync(ClusterAdmin admin, CancellationToken stop)
+    {
+        // With the health port switched off, proxies register no service.
+        if (cluster.Proxy.Http.Admin is "")
+        {
+            return [];
+        }
+
+        var registered = await admin.Proxies.RegisteredAsync(stop);
+        return cluster.With(MachineRole.Proxy).Select(machine => machine.Name).Except(registered.Keys);
     }
 }
