@@ -16,10 +16,6 @@ from .traffic import send
 
 USER = USERS[0]
 
-# With TLS, a few of Dovecot 2.3's dsyncs stall. By default, one keeps the user's lock for 600 s, and a move is undone.
-# The manual keeps that default, because a large folder may need it.
-SHORT_STALLS = "replication_dsync_parameters = -d -N -l 30 -U -T 20\n"
-
 
 def replicate(site: Cluster) -> None:
     # The exit code is 2 if the replicator has changed mail meanwhile.
@@ -64,7 +60,7 @@ def purge_returned_folder(site: Cluster) -> None:
 
 
 def run(site: Cluster, options: argparse.Namespace) -> None:
-    start_pair(site, DOVEADM_PORTS, SHORT_STALLS)
+    start_pair(site, DOVEADM_PORTS)
     dovecot.start_by_manual(site, "other", dovecot.manual_lines())
     site.register("other", PORTS | DOVEADM_PORTS)
     shell(f"doveadm mailbox create -u {USER} Work", *site.inside("mail-1"))

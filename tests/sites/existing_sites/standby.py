@@ -36,9 +36,8 @@ eval "exec $(cat "$server/way")" mail-standby
 class Pair:
     """Does things to the servers, and knows by itself which of them may serve."""
 
-    def __init__(self, site: Cluster, more_lines: str) -> None:
+    def __init__(self, site: Cluster) -> None:
         self.site, self.serving = site, "mail-1"
-        self.more_lines = more_lines
         self.traffic: Traffic
         self.forced, self.users = 0, list(USERS)
 
@@ -48,7 +47,7 @@ class Pair:
     def start(self, name: str) -> None:
         lines = blocks("standby.md", "With the replicator of Dovecot 2.3")[0].replace("mail-2.example.org", self.site.address_of(OTHER[name]))
         self.write_users(name)
-        dovecot.start_replica(self.site, name, f"{lines}{dovecot.manual_lines()}imap_id_send = name {name}\n{self.more_lines}")
+        dovecot.start_replica(self.site, name, f"{lines}{dovecot.manual_lines()}imap_id_send = name {name}\n")
         self.site.write(f"{name}/way", shlex.join(self.site.inside(name)))
 
     def fail(self, name: str, how: str) -> None:
@@ -166,9 +165,9 @@ def steps_of(seed: int) -> list[str]:
     return rolls.sample([*faults, "switch"], 3)
 
 
-def start_pair(site: Cluster, meta: dict[str, str], more_lines: str = "") -> Pair:
+def start_pair(site: Cluster, meta: dict[str, str]) -> Pair:
     """Starts both servers and two proxies. Each user has one message, and the standby has caught up."""
-    pair = Pair(site, more_lines)
+    pair = Pair(site)
     site.write("bin/ssh", SSH.format(folder=site.folder), 0o755)
     site.write("bin/mail-standby", blocks("standby.md", "A server that is behind", "sh")[1], 0o755)
     site.write("catch-up", blocks("standby.md", "A server that is behind", "sh")[0], 0o755)
