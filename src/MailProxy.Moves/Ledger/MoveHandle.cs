@@ -131,7 +131,8 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
 
         if (errors.Any(error => error.OpIndex == 0))
         {
-            throw new MoveException($"Another command has taken the move of {Move.User} over, so this command stops.");
+            throw new MoveException(
+                $"This command has lost its lock on the move of {Move.User} in Consul, so it stops. Another command may have taken the move over.");
         }
 
         // The pin was changed after it was read. Because the fault is temporary, RetryingConsul repeats the whole attempt.

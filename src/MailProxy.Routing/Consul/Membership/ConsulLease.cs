@@ -81,7 +81,9 @@ internal sealed class ConsulLease : IAsyncDisposable
     private static async Task<ConsulLease> CreateAsync(IConsulClient consul, SessionDefinition session, TimeProvider time, CancellationToken stop)
     {
         var created = time.GetTimestamp();
-        var id = await consul.Session.CreateAsync(session, stop);
+
+        // Only the TTL ends a command's session. While a link between two sites is cut, gossip keeps calling nodes failed that still reach the leader.
+        var id = await consul.Session.CreateAsync(session with { Checks = [] }, stop);
         return new ConsulLease(consul, id, CommandTtl, created, time);
     }
 

@@ -12,6 +12,9 @@ public sealed record SessionDefinition
     /// <summary>The node whose failure ends the session, or null for the agent's own node.</summary>
     public string? Node { get; init; }
 
+    /// <summary>The checks whose failure ends the session. Null means <c>serfHealth</c>, which gossip sets.</summary>
+    public IReadOnlyList<string>? Checks { get; init; }
+
     /// <summary>What happens to the session's keys when the session ends: <c>release</c> (the default) unlocks them, and <c>delete</c> deletes them.</summary>
     public string Behavior { get; init => field = value ?? ""; } = "";
 
