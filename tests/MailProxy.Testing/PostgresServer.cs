@@ -156,7 +156,8 @@ public sealed class PostgresServer : IAsyncDisposable
     public static WatchedProcess Start(string program, params string[] arguments)
     {
         var (file, all) = AsUser(program, arguments);
-        return new WatchedProcess(new ProcessStartInfo(file, all) { WorkingDirectory = "/" });
+        string[] command = [.. Programs.OwnSession, file, .. all];
+        return new WatchedProcess(new ProcessStartInfo(command[0], command[1..]) { WorkingDirectory = "/" });
     }
 
     private static (string Program, string[] Arguments) AsUser(string program, params string[] arguments)

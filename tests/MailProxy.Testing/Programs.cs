@@ -6,6 +6,12 @@ public static class Programs
     // The quick run may use these: what the README asks for, and the shell that each Unix has.
     private static readonly string[] Everywhere = ["dotnet", "bash", "python3", "sh"];
 
+    /// <summary>
+    /// Starts the command line of a server that a test may freeze. In the runner's process group, it would get SIGHUP and
+    /// SIGCONT whenever Linux finds that group orphaned, as it does when the copy command of another test's move ends.
+    /// </summary>
+    public static string[] OwnSession => !Tier.IsQuickRun && Find("setsid") is { } setsid ? [setsid] : [];
+
     public static bool Has(string name) => Find(name) is not null;
 
     /// <summary>Returns the path of a program, or null if it is not installed.</summary>

@@ -13,6 +13,10 @@ from .waiting import wait_for
 Command: TypeAlias = Sequence[str | Path]
 Process: TypeAlias = subprocess.Popen[bytes]
 
+# Starts the command line of a server that a test may freeze. In the runner's process group, it would get SIGHUP and
+# SIGCONT whenever Linux finds that group orphaned, as it does when the copy command of another test's move ends.
+OWN_SESSION = ("setsid",)
+
 
 def shell(script: str, *way: str) -> None:
     """`way` is the start of the command line, such as the words that enter a namespace."""

@@ -98,7 +98,7 @@ class Site:
             self.kill(name, *ports)
         # The shell must stay the first process: one that changes its user would no longer be killed with its parent.
         apart = namespaces.new("--uts", *namespaces.OWN_PROCESSES)
-        self.start(name, *self.way_to(name), *apart, "sh", "-ec", f"{script}\nexit")
+        self.start(name, *self.way_to(name), *apart, *processes.OWN_SESSION, "sh", "-ec", f"{script}\nexit")
         for port in ports:
             processes.wait_for_port(port, self.processes[name], self.folder / f"{name}.log", self.address_of(name))
 

@@ -42,10 +42,12 @@ internal sealed class RedisServer : IAsyncDisposable
     /// <summary>Starts the server, and waits until it accepts connections.</summary>
     public async Task StartAsync()
     {
-        _process = new WatchedProcess(new ProcessStartInfo(
-            _program,
-            ["--port", Port.ToString(CultureInfo.InvariantCulture), "--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", _folder.File(""),
-                .. _more]));
+        string[] command =
+        [
+            .. Programs.OwnSession, _program, "--port", Port.ToString(CultureInfo.InvariantCulture), "--bind", "127.0.0.1",
+            "--save", "", "--appendonly", "no", "--dir", _folder.File(""), .. _more,
+        ];
+        _process = new WatchedProcess(new ProcessStartInfo(command[0], command[1..]));
         await _process.ListensAsync(Port);
     }
 

@@ -231,8 +231,8 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
         Change?.Invoke(config, name);
         System.IO.File.WriteAllText(File($"{name}.json"), config.ToJsonString());
 
-        // Tests freeze stores. Linux sends SIGHUP and SIGCONT to a process group that becomes orphaned while a member is frozen, so each has its own session.
-        string[] apart = kind == "store" && Programs.Find("setsid") is { } setsid ? [setsid] : [];
+        // Tests freeze stores.
+        var apart = kind == "store" ? Programs.OwnSession : [];
         Nodes[name] = MailProxyProcess.StartWithin(apart, kind, "--config", File($"{name}.json"));
     }
 

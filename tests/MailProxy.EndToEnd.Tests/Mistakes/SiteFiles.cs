@@ -55,9 +55,8 @@ internal sealed class SiteFiles : IDisposable
     public static void MakeOpenFolder(string path) =>
         File.SetUnixFileMode(System.IO.Directory.CreateDirectory(path).FullName, (UnixFileMode)0b111_111_111);
 
-    // Each has a session of its own, because Linux sends SIGHUP to an orphaned process group with a frozen member.
     public static MailProxyProcess Start(string[] words, string config) =>
-        MailProxyProcess.StartWithin(Programs.Find("setsid") is { } setsid ? [setsid] : [], [.. words, "--config", config]);
+        MailProxyProcess.StartWithin(Programs.OwnSession, [.. words, "--config", config]);
 
     public void WriteUsers(IReadOnlyDictionary<string, string> homes, IEnumerable<string>? names = null) => Write("users.json", new
     {

@@ -62,7 +62,7 @@ internal sealed class StoreProcess
     public void Start()
     {
         _earlier += $"{Output}\n-- start of {Role}\n";
-        _process = MailProxyProcess.Start("store", "--config", _config);
+        _process = MailProxyProcess.StartWithin(Programs.OwnSession, "store", "--config", _config);
         Starts++;
     }
 

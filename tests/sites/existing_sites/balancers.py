@@ -6,6 +6,7 @@ import time
 
 from rigs import dovecot, haproxy
 from rigs.checks import require
+from rigs.processes import OWN_SESSION
 from rigs.site import PASSWORD, PORTS
 from rigs.waiting import wait_for
 
@@ -23,7 +24,7 @@ def start(site: Cluster, name: str) -> None:
     way = site.way_to(name)
     subprocess.run([*way, "ip", "address", "flush", "to", SHARED_ADDRESS], check=True)
     site.plug(name, True)
-    site.start(f"{name}-haproxy", *way, *haproxy.command("haproxy.cfg"))
+    site.start(f"{name}-haproxy", *way, *OWN_SESSION, *haproxy.command("haproxy.cfg"))
     keepalived = f"mount -t tmpfs run /run; keepalived --dont-fork --log-console --vrrp -f {site.folder}/keepalived.conf"
     site.write(f"{name}.log", "")
     site.start_apart(name, keepalived)

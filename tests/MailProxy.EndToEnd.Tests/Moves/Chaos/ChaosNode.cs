@@ -23,7 +23,7 @@ internal sealed class ChaosNode(string name, string ready, params string[] argum
     {
         for (var attempt = 1; ; attempt++)
         {
-            var process = MailProxyProcess.Start(arguments);
+            var process = MailProxyProcess.StartWithin(Programs.OwnSession, arguments);
             try
             {
                 await process.SeeAsync(ready);
