@@ -35,7 +35,7 @@ internal sealed class StoreLogins(
         {
             var tokens = signer();
             using var owned = tokens as IDisposable;
-            var login = new OperatorLogin(Network ?? new PortableTransport(time), options, tls, master(store.Id), tokens);
+            var login = new OperatorLogin(Network ?? new PortableTransport(time), options, tls, master(store.Id), tokens, time);
             return new StoreWire(await login.LogInAsync(store, protocol, user, either.Token), time);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)

@@ -117,7 +117,7 @@ internal static class AcceptedConnection
                 return (new Pop3ClientDialogue(wire, settings), new Pop3StoreDialogue(tellClientAddress), null);
             case MailProtocol.Sieve:
                 return (new SieveClientDialogue(wire, settings, services.SieveExtensions, services.Settings.Stores.SieveExtensions),
-                    new SieveStoreDialogue(tellClientAddress, services.SieveExtensions), null);
+                    new SieveStoreDialogue(tellClientAddress, services.SieveExtensions, services.Time), null);
             default:
                 var client =
                     new SubmissionClientDialogue(wire, settings, services.Settings.Submission.Mode == SubmissionMode.Relay ? null : services.HomeExtensions);

@@ -3,7 +3,7 @@ using MailProxy.Protocols.Sieve;
 namespace MailProxy.Proxy.Sieve;
 
 /// <summary>The ManageSieve dialogue with a store until login: capabilities, STARTTLS, XCLIENT if offered, AUTHENTICATE.</summary>
-internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExtensions extensions) : IStoreDialogue
+internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExtensions extensions, TimeProvider time) : IStoreDialogue
 {
     // The maximum number of capabilities in a greeting. RFC 5804 1.7 names ten capabilities, and stores add a few of their own.
     private const int CapabilityLimit = 50;
@@ -11,6 +11,9 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
     // After the command AUTHENTICATE, the store may ask for a SASL response at most this many times. It asks once if it ignores the initial response in the
     // command. It may ask again when it refuses the login, with an error challenge that the proxy must answer.
     private const int TurnLimit = 2;
+
+    // How long a Dovecot may be silent after AUTHENTICATE before it gets a NOOP. One that is only slow takes no harm from it.
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(1);
 
     private static readonly ParsedReplyCache<SieveResponse> Replies = new(
         static (in ReadOnlySequence<byte> buffer, out SieveResponse? value,
@@ -26,8 +29,8 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
 
         extensions.Learn(leg.Node.Id, offers.Of("SIEVE"), offers.Of("NOTIFY"));
 
-        // XCLIENT is not sent with implicit TLS, where Dovecot 2.3 sometimes does not read the command after XCLIENT until more
-        // data arrives. In a test without this proxy, up to a quarter of the logins with implicit TLS hung. None of the logins with STARTTLS hung.
+        // XCLIENT is not sent with implicit TLS, where Dovecot 2.3 overlooks the command after it in up to a quarter of
+        // the logins (see MayOverlookCommand).
         var mayTell = leg.UpgradeWith is not null || (leg.Node.Tls == StoreTlsMode.None && StoreXclient.IsPrivate(store.Connection));
         if (offers.Has("XCLIENT") && tellClientAddress && leg.Client is not null && mayTell
             && await IdentifyAsync(store, leg, offers, cancellationToken) is { } refused)
@@ -36,7 +39,7 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
         }
 
         return StoreSaslExchange.MechanismOf(leg.Method, offers.Authenticates) is { } mechanism
-            ? await AuthenticateAsync(store, offers, StoreSaslExchange.Begin(leg, mechanism), cancellationToken)
+            ? await AuthenticateAsync(store, leg, offers, StoreSaslExchange.Begin(leg, mechanism), cancellationToken)
             : Outcome<StoreWelcome>.Failed(ProxyFailure.StoreRefusedLogin, StoreSaslExchange.Lacks);
     }
 
@@ -124,8 +127,8 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
         return reply is { Kind: SieveResponseKind.Ok } ? (Outcome<StoreWelcome>?)null : Fault(reply, "XCLIENT");
     }
 
-    private static async ValueTask<Outcome<StoreWelcome>> AuthenticateAsync(
-        ProtocolConnection store, SieveCapabilities offers, StoreSaslExchange exchange, CancellationToken cancellationToken)
+    private async ValueTask<Outcome<StoreWelcome>> AuthenticateAsync(
+        ProtocolConnection store, StoreLeg leg, SieveCapabilities offers, StoreSaslExchange exchange, CancellationToken cancellationToken)
     {
         store.Write($"AUTHENTICATE \"{exchange.Mechanism}\" ");
         if (SieveStringWriter.LiteralHeader(exchange.Length) is { } header)
@@ -135,6 +138,12 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
         else
         {
             await exchange.Say(store.Write("\"")).SendAsync("\"\r\n", cancellationToken);
+        }
+
+        // Dovecot answers PLAIN without a challenge. In other mechanisms, it could take a NOOP for the response to one.
+        if (MayOverlookCommand(leg, offers) && exchange.Mechanism == "PLAIN")
+        {
+            return await AwaitVerdictAsync(store, offers, cancellationToken);
         }
 
         for (var turn = 0; ; turn++)
@@ -147,6 +156,36 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
 
             await exchange.Answer(store.Write("\""), reply.Text).SendAsync("\"\r\n", cancellationToken);
         }
+    }
+
+    // With implicit TLS, Dovecot 2.3 overlooks a command that arrives while it is still sending its last reply, until more
+    // data arrives. Pigeonhole's commit 398501d3 fixes that for 2.4, but the greeting names no version.
+    private static bool MayOverlookCommand(StoreLeg leg, SieveCapabilities offers) =>
+        leg.Node.Tls == StoreTlsMode.Implicit && offers.Of("IMPLEMENTATION").Contains("Dovecot", StringComparison.OrdinalIgnoreCase);
+
+    // Reads the reply to AUTHENTICATE, and sends a NOOP if that reply is late.
+    private async ValueTask<Outcome<StoreWelcome>> AwaitVerdictAsync(
+        ProtocolConnection store, SieveCapabilities offers, CancellationToken cancellationToken)
+    {
+        var reading = ReadAsync(store, cancellationToken).AsTask();
+        try
+        {
+            return Verdict((await reading.WaitAsync(Silence, time, CancellationToken.None)).Value, offers, "");
+        }
+        catch (TimeoutException)
+        {
+            await store.SendAsync("NOOP\r\n", CancellationToken.None);
+        }
+
+        var verdict = Verdict((await reading).Value, offers, "");
+        if (!verdict.IsDone)
+        {
+            return verdict;
+        }
+
+        // The client would take this reply for that to its own first command.
+        var reply = (await ReadAsync(store, cancellationToken)).Value;
+        return reply is { Kind: SieveResponseKind.Ok } ? verdict : Fault(reply, "NOOP");
     }
 
     // The result has a value only if the store sent a valid response.

@@ -50,6 +50,45 @@ public abstract class SieveStoreDialogueSuite(RigTransport on) : IAsyncDisposabl
     }
 
     [Fact]
+    public async Task A_silent_dovecot_with_implicit_tls_gets_a_noop_whose_reply_does_not_reach_the_client()
+    {
+        await using var rig = new ProxyRig(on);
+        var (welcome, store) = await AuthenticateAsync(rig, StoreTlsMode.Implicit, "Dovecot (Debian) Pigeonhole");
+        await rig.Time.PassDelayAsync(TimeSpan.FromSeconds(1));
+        await store.ExpectAsync("NOOP");
+        await store.SendAsync("OK \"Logged in.\"\r\nOK \"NOOP Completed\"\r\nOK \"next\"\r\n");
+        Assert.Equal("Logged in.", (await welcome).Value?.Text);
+        var next = await new ProtocolConnection(_dialled[^1]).ReadLineAsync(100, CancellationToken.None);
+        Assert.Equal("OK \"next\""u8.ToArray(), next.Value);
+    }
+
+    [Fact]
+    public async Task A_refusal_after_the_noop_ends_the_login_at_once()
+    {
+        await using var rig = new ProxyRig(on);
+        var (welcome, store) = await AuthenticateAsync(rig, StoreTlsMode.Implicit, "Dovecot Pigeonhole");
+        await rig.Time.PassDelayAsync(TimeSpan.FromSeconds(1));
+        await store.ExpectAsync("NOOP");
+        await store.SendLineAsync("NO \"Authentication failed.\"");
+        Assert.Equal(ProxyFailure.StoreRefusedLogin, (await welcome).Report?.Failure);
+    }
+
+    [Theory]
+    [InlineData(StoreTlsMode.None, "Dovecot Pigeonhole", StoreLoginMethod.Master)]
+    [InlineData(StoreTlsMode.Implicit, "Cyrus timsieved", StoreLoginMethod.Master)]
+    [InlineData(StoreTlsMode.Implicit, "Dovecot Pigeonhole", StoreLoginMethod.Bearer)]
+    public async Task Other_slow_logins_get_no_noop(StoreTlsMode tls, string implementation, StoreLoginMethod method)
+    {
+        await using var rig = new ProxyRig(on);
+        var (welcome, store) = await AuthenticateAsync(rig, tls, implementation, method);
+        rig.Time.Advance(TimeSpan.FromSeconds(5));
+        await store.SendLineAsync("\"\"");
+        await store.ExpectAsync("\"*\"");
+        await store.SendLineAsync("OK");
+        Assert.True((await welcome).IsDone);
+    }
+
+    [Fact]
     public async Task Capabilities_sent_before_tls_no_longer_count()
     {
         await using var rig = new ProxyRig(on);
@@ -139,6 +178,17 @@ public abstract class SieveStoreDialogueSuite(RigTransport on) : IAsyncDisposabl
 
     private LearntSieveExtensions Scripts { get; } = new();
 
+    // Runs the dialogue until the store has read AUTHENTICATE. The dialogue does not make the handshake of implicit TLS.
+    private async Task<(Task<Outcome<StoreWelcome>> Welcome, DialogueClient Store)> AuthenticateAsync(
+        ProxyRig rig, StoreTlsMode tls, string implementation, StoreLoginMethod method = StoreLoginMethod.Master)
+    {
+        var (welcome, listener) = await DialAsync(rig, method, "token", isUpgraded: false, tls);
+        var store = await listener.AcceptOneAsync();
+        await store.SendAsync($"\"IMPLEMENTATION\" \"{implementation}\"\r\n\"SASL\" \"PLAIN OAUTHBEARER\"\r\nOK\r\n");
+        await store.ExpectAsync("AUTHENTICATE *");
+        return (welcome, store);
+    }
+
     // Runs the dialogue until STARTTLS has finished.
     private async Task<(Task<Outcome<StoreWelcome>> Welcome, DialogueClient Store)> StartAsync(
         ProxyRig rig, string inClear, StoreLoginMethod method = StoreLoginMethod.Master, string secret = "")
@@ -153,17 +203,18 @@ public abstract class SieveStoreDialogueSuite(RigTransport on) : IAsyncDisposabl
     }
 
     private async Task<(Task<Outcome<StoreWelcome>> Welcome, ScriptedStore Listener)> DialAsync(
-        ProxyRig rig, StoreLoginMethod method = StoreLoginMethod.Master, string secret = "", bool isUpgraded = true)
+        ProxyRig rig, StoreLoginMethod method = StoreLoginMethod.Master, string secret = "", bool isUpgraded = true,
+        StoreTlsMode tls = StoreTlsMode.StartTls)
     {
         var listener = await rig.StoreAsync("store-1", 4190);
         _dialled.Add(await rig.Transport.ConnectAsync(listener.EndPoint, CancellationToken.None));
         _secrets.Add(new Secret(System.Text.Encoding.ASCII.GetBytes(secret)));
         var wire = new ProtocolConnection(_dialled[^1]);
         var node = new StoreNode(
-            "store-1", "store-1.example.org", FrozenDictionary<StoreService, int>.Empty, StoreTlsMode.StartTls, "master", StoreState.Online);
+            "store-1", "store-1.example.org", FrozenDictionary<StoreService, int>.Empty, tls, "master", StoreState.Online);
         var leg = new StoreLeg(
             node, "alice@example.org", method, new MasterAccount("proxy", _master), _secrets[^1], isUpgraded ? rig.ClientTls : null,
             1, new IPEndPoint(IPAddress.Parse("192.0.2.7"), 4711), null, 5, "mail.example.org");
-        return (new SieveStoreDialogue(tellClientAddress: true, Scripts).LogInAsync(wire, leg, CancellationToken.None).AsTask(), listener);
+        return (new SieveStoreDialogue(tellClientAddress: true, Scripts, rig.Time).LogInAsync(wire, leg, CancellationToken.None).AsTask(), listener);
     }
 }

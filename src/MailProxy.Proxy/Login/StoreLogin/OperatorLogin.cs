@@ -3,7 +3,9 @@ using MailProxy.Transport;
 namespace MailProxy.Proxy.Login.StoreLogin;
 
 /// <summary>Logs in at a store by IMAP, POP3 or ManageSieve as the proxy does, but without a client. For operators' commands.</summary>
-public sealed class OperatorLogin(IMailTransport transport, StoreLegOptions options, StoreTlsIdentity tls, MasterAccount? master, IStoreTokenSigner? tokens)
+public sealed class OperatorLogin(
+    IMailTransport transport, StoreLegOptions options, StoreTlsIdentity tls, MasterAccount? master, IStoreTokenSigner? tokens,
+    TimeProvider time)
 {
     /// <param name="user">The user's name at the store.</param>
     /// <returns>The connection after the login, which the caller must dispose.</returns>
@@ -43,7 +45,7 @@ public sealed class OperatorLogin(IMailTransport transport, StoreLegOptions opti
             IStoreDialogue dialogue = protocol switch
             {
                 MailProtocol.Pop3 => new Pop3.Pop3StoreDialogue(tellClientAddress: false),
-                MailProtocol.Sieve => new Sieve.SieveStoreDialogue(tellClientAddress: false, new()),
+                MailProtocol.Sieve => new Sieve.SieveStoreDialogue(tellClientAddress: false, new(), time),
                 _ => new Imap.ImapStoreDialogue(tellClientAddress: false),
             };
             var answer = await dialogue.LogInAsync(new ProtocolConnection(connection), leg, cancellationToken);
