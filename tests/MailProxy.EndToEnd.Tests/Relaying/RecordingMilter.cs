@@ -70,7 +70,8 @@ internal sealed class RecordingMilter : WatchedProcess
         var script = folder.File("recorder.py");
         await File.WriteAllTextAsync(script, Script);
         var notes = folder.File("notes");
-        var milter = new RecordingMilter(new ProcessStartInfo(Python, [script, "unix:" + socket, notes]), notes);
+        string[] command = [.. Programs.OwnSession, Python, script, "unix:" + socket, notes];
+        var milter = new RecordingMilter(new ProcessStartInfo(command[0], command[1..]), notes);
         await milter.ListensAsync(new UnixDomainSocketEndPoint(socket));
         File.SetUnixFileMode(socket, (UnixFileMode)0b111_111_111);
         return milter;
