@@ -140,8 +140,8 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
             await exchange.Say(store.Write("\"")).SendAsync("\"\r\n", cancellationToken);
         }
 
-        // Dovecot answers PLAIN without a challenge. In other mechanisms, it could take a NOOP for the response to one.
-        if (MayOverlookCommand(leg, offers) && exchange.Mechanism == "PLAIN")
+        // Dovecot answers these without a challenge. In other mechanisms, it could take a NOOP for the response to one.
+        if (MayOverlookCommand(leg, offers) && exchange.Mechanism is "PLAIN" or "EXTERNAL")
         {
             return await AwaitVerdictAsync(store, offers, cancellationToken);
         }
@@ -174,6 +174,7 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
         }
         catch (TimeoutException)
         {
+            await store.Connection.ReturnHomeAsync();
             await store.SendAsync("NOOP\r\n", CancellationToken.None);
         }
 

@@ -49,11 +49,13 @@ public abstract class SieveStoreDialogueSuite(RigTransport on) : IAsyncDisposabl
         Assert.True((await welcome).IsDone);
     }
 
-    [Fact]
-    public async Task A_silent_dovecot_with_implicit_tls_gets_a_noop_whose_reply_does_not_reach_the_client()
+    [Theory]
+    [InlineData(StoreLoginMethod.Master)]
+    [InlineData(StoreLoginMethod.External)]
+    public async Task A_silent_dovecot_with_implicit_tls_gets_a_noop_whose_reply_does_not_reach_the_client(StoreLoginMethod method)
     {
         await using var rig = new ProxyRig(on);
-        var (welcome, store) = await AuthenticateAsync(rig, StoreTlsMode.Implicit, "Dovecot (Debian) Pigeonhole");
+        var (welcome, store) = await AuthenticateAsync(rig, StoreTlsMode.Implicit, "Dovecot (Debian) Pigeonhole", method);
         await rig.Time.PassDelayAsync(TimeSpan.FromSeconds(1));
         await store.ExpectAsync("NOOP");
         await store.SendAsync("OK \"Logged in.\"\r\nOK \"NOOP Completed\"\r\nOK \"next\"\r\n");
