@@ -4,7 +4,7 @@ import contextlib
 import re
 import socket
 import ssl
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 
 from rigs.site import MASTER_PASSWORD, MASTER_USER
 from rigs.waiting import TIMEOUT_SECONDS
@@ -26,6 +26,7 @@ _TLS.verify_mode = ssl.CERT_NONE
 class Connection:
     def __init__(self, protocol: str, address: str, port: int, client: str) -> None:
         self._protocol = protocol
+        self._step = "the greeting"
         self._socket = socket.create_connection((address, port), TIMEOUT_SECONDS, (client, 0))
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._lines = self._socket.makefile("rb")
@@ -40,9 +41,10 @@ class Connection:
             line = raw.decode(errors="replace").rstrip()
             if re.match(_LAST_LINE[self._protocol], line):
                 return line.removeprefix("a ")
-        raise ConnectionError("closed by the server")
+        raise ConnectionError(f"closed by the server at {self._step}")
 
     def ask(self, command: str) -> str:
+        self._step = command[:40]
         # A server that has closed the connection may have left its reason.
         with contextlib.suppress(OSError):
             self._socket.sendall(f"{command}\r\n".encode())
@@ -60,11 +62,14 @@ class Connection:
 
 
 class Clients:
-    """All clients of one address. `sessions` has the connections that stay."""
+    """All clients of one address. `sessions` has the connections that stay.
 
-    def __init__(self, address: str, ports: Mapping[str, int] = PORTS) -> None:
+    `bye_after_ok` has the users to whom the server says OK at an IMAP login, and then BYE."""
+
+    def __init__(self, address: str, ports: Mapping[str, int] = PORTS, bye_after_ok: Container[str] = ()) -> None:
         self._address = address
         self._ports = ports
+        self._bye_after_ok = bye_after_ok
         self.sessions: list[Connection] = []
 
     def run(self, attempt: Attempt, number: int = 0) -> list[Answer]:
@@ -76,7 +81,7 @@ class Clients:
                 cleanup.callback(connection.close)
                 if attempt.recipients:
                     return _send(connection, attempt, number, is_lmtp=port == LMTP_PORT)
-                answer = Answer("login", _log_in(connection, attempt))
+                answer = Answer("login", _log_in(connection, attempt, attempt.user in self._bye_after_ok))
                 if attempt.stays and answer.verdict is Verdict.ACCEPTED:
                     self.sessions.append(connection)
                     cleanup.pop_all()
@@ -102,12 +107,14 @@ def _plain(user: str, password: str) -> str:
     return base64.b64encode(f"\0{user}\0{password}".encode()).decode()
 
 
-def _log_in(connection: Connection, attempt: Attempt) -> str:
+def _log_in(connection: Connection, attempt: Attempt, awaits_bye: bool) -> str:
     if attempt.protocol == "imap":
         connection.start_tls("a STARTTLS")
         reply = connection.ask(f'a LOGIN "{attempt.user}" "{attempt.password}"')
-        # Courier says OK to a suspended user, and then BYE.
-        return connection.ask("a NOOP") if reply.startswith("OK") else reply
+        if not reply.startswith("OK"):
+            return reply
+        # couriertls drops a BYE that it has not yet read if a command arrives after imapd has exited.
+        return connection.read() if awaits_bye else connection.ask("a NOOP")
     if attempt.protocol == "pop3":
         connection.start_tls("STLS")
         reply = connection.ask(f"USER {attempt.user}")

@@ -164,12 +164,21 @@ class Cyrus(Store):
 
 
 class Courier(Store):
+    def __init__(self, site: Site, name: str, choices: Choices, proxy: str | None) -> None:
+        super().__init__(site, name, choices, proxy)
+        self._suspended: set[str] = set()
+
     def start(self) -> None:
         courier.start(self.site, self.name, self._passwords(), courier.manual_lines())
 
     def change(self, user: the.User) -> None:
         field = "options=disableimap=1,disablepop3=1" if user.is_suspended else f"systempw=$(openssl passwd -6 {user.password})"
         shell(f'userdb {user.name} set "{field}"; makeuserdb', *self.site.inside(self.name))
+        if user.is_suspended:
+            self._suspended.add(user.name)
+
+    def clients(self) -> Clients:
+        return Clients(self.address, bye_after_ok=self._suspended)
 
     def ports_for_proxy(self) -> dict[str, int]:
         return {"imap": 143, "pop3": 110}
