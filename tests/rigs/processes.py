@@ -55,13 +55,24 @@ def running(command: Command, port: int, **options: Any) -> Iterator[int]:
             process.terminate()
 
 
+def _children(process: int) -> list[int]:
+    """The files in /proc disappear when their process or thread ends, also between two calls."""
+    try:
+        threads = list(Path(f"/proc/{process}/task").iterdir())
+    except OSError:
+        return []
+    found: list[int] = []
+    for thread in threads:
+        with contextlib.suppress(OSError):
+            found += map(int, (thread / "children").read_text().split())
+    return found
+
+
 def tree(process: int) -> list[int]:
     """Returns the IDs of a process and of all its descendants, parents first."""
     found = [process]
     for parent in found:
-        for children in Path(f"/proc/{parent}/task").glob("*/children"):
-            with contextlib.suppress(OSError):
-                found += map(int, children.read_text().split())
+        found += _children(parent)
     return found
 
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
+using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
 using Xunit;
 
@@ -75,6 +76,31 @@ public sealed class RigTests
             () => PostgresServer.StartAsync("shared_preload_libraries=nosuchlibrary"));
 
         Assert.Contains("nosuchlibrary", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_child_that_ends_while_the_scripts_list_a_process_tree_is_no_error()
+    {
+        Assert.SkipUnless(File.Exists("/proc/thread-self/children"), "needs the kernel's lists of children");
+
+        // The audit hook (PEP 578) ends the child right before its folder of threads is opened.
+        const string Script = """
+            import os, subprocess, sys
+            sys.path.insert(0, sys.argv[1])
+            from rigs.processes import kill, tree
+            child = subprocess.Popen(["sleep", "600"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+            def end_child(event, arguments):
+                if event in ("os.listdir", "os.scandir") and str(arguments[0]).startswith(f"/proc/{child.pid}/"):
+                    kill(child)
+            sys.addaudithook(end_child)
+            print(tree(os.getpid()) == [os.getpid(), child.pid], child.returncode)
+            kill(child)
+            """;
+
+        var result = await ForeignProgram.RunAsync("python3", ["-B", "-c", Script, ShippedFile.Path("tests")]);
+
+        result.Expect(0);
+        Assert.Equal("True -9\n", result.Output);
     }
 
     [Fact]
