@@ -8,6 +8,13 @@ from .manual import blocks
 from .paths import RESULTS
 from .site import Site
 
+_OWN_LINES = """
+servername: cyrus
+sasl_sasldb_path: /run/cyrus/sasldb
+tls_server_cert: /etc/ssl/cyrus/tls.crt
+tls_server_key: /etc/ssl/cyrus/tls.key
+"""
+
 
 def manual_lines() -> str:
     return blocks("stores.md", "Cyrus")[0]
@@ -15,16 +22,22 @@ def manual_lines() -> str:
 
 def start(site: Site, name: str, passwords: Mapping[str, str], lines: str = "") -> None:
     """Starts or restarts a Cyrus with these users. The lines go into Debian's imapd.conf."""
-    own = """
-servername: cyrus
-sasl_sasldb_path: /run/cyrus/sasldb
-tls_server_cert: /etc/ssl/cyrus/tls.crt
-tls_server_key: /etc/ssl/cyrus/tls.key
-"""
+    _start(site, name, passwords, Path("/etc/imapd.conf").read_text() + _OWN_LINES + lines, _debians_services())
+
+
+def start_by_manual(site: Site, name: str, passwords: Mapping[str, str], lines: str = "") -> None:
+    """Starts or restarts a Cyrus whose two files are the manual's, with its line for POP3, and with IMAPS."""
+    more = 'SERVICES {\n  pop3 cmd="pop3d" listen="pop3"\n  imaps cmd="imapd -s" listen="imaps"'
+    services = blocks("stores.md", "Cyrus")[1].replace("SERVICES {", more)
+    _start(site, name, passwords, manual_lines() + _OWN_LINES + lines, services)
+
+
+def _start(site: Site, name: str, passwords: Mapping[str, str], lines: str, services: str) -> None:
     # Cyrus refuses a setting that is there twice, so only the last one stays.
-    settings = dict(re.findall(r"(?m)^([\w-]+):(.*)", Path("/etc/imapd.conf").read_text() + own + lines))
+    settings = dict(re.findall(r"(?m)^([\w-]+):(.*)", lines))
     site.write(f"{name}/imapd.conf", "".join(f"{key}:{value}\n" for key, value in settings.items()))
-    site.write(f"{name}/cyrus.conf", _services(site.address_of(name)))
+    listen = rf'listen="{site.address_of(name)}:\1"'
+    site.write(f"{name}/cyrus.conf", re.sub(r'listen="(?:localhost:)?(\w+)"', listen, services))
     add_users = "\n".join(
         f"printf %s {shlex.quote(password)} | saslpasswd2 -f /run/cyrus/sasldb -p -c -u cyrus {shlex.quote(user)}"
         for user, password in passwords.items())
@@ -43,10 +56,9 @@ tls_server_key: /etc/ssl/cyrus/tls.key
         /usr/lib/cyrus/bin/master -D""", 24)
 
 
-def _services(address: str) -> str:
+def _debians_services() -> str:
     """Returns Debian's cyrus.conf, with its lines for IMAPS and LMTP turned on, and without nntpd, which is not installed."""
     text = Path("/etc/cyrus.conf").read_text()
     text = re.sub(r'#(imaps\s+cmd="imapd |lmtp\s+cmd="lmtpd")', r"\1", text)
     text = re.sub(r"(?m)^\s*nntp\s.*", "", text)
-    text = text.replace('"localhost:lmtp"', '"24"')
-    return re.sub(r'listen="(?:localhost:)?(\w+)"', rf'listen="{address}:\1"', text)
+    return text.replace('"localhost:lmtp"', '"24"')

@@ -6,12 +6,17 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Servers;
 
-/// <summary>Runs <c>tests/sites/stock-servers</c>.</summary>
+/// <summary>Runs <c>tests/sites/stock-servers</c> and <c>manual-servers</c>.</summary>
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class StockServersTests
 {
     [Fact]
-    public async Task Each_option_of_the_python_rigs_takes_effect_at_its_server()
+    public Task Each_option_of_the_python_rigs_takes_effect_at_its_server() => RunAsync("stock-servers");
+
+    [Fact]
+    public Task The_manuals_files_for_cyrus_and_dovecot_are_safe_and_complete() => RunAsync("manual-servers");
+
+    private static async Task RunAsync(string name)
     {
         ForeignProgram.Require("dovecot", "postfix", "saslpasswd2", "python3", "openssl", "unshare", "nsenter", "ip");
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
@@ -20,7 +25,7 @@ public sealed class StockServersTests
             Array.TrueForAll(unpacked, name => System.IO.Directory.Exists(ShippedFile.Path("TestResults", name, "usr"))),
             "needs Dovecot 2.4, Cyrus, Courier and Exim from tests/install");
 
-        await using var script = new WatchedProcess(new ProcessStartInfo(ShippedFile.Path("tests", "sites", "stock-servers")));
+        await using var script = new WatchedProcess(new ProcessStartInfo(ShippedFile.Path("tests", "sites", name)));
         Assert.True(await script.ExitAsync(TimeSpan.FromMinutes(8)) == 0, script.Output);
     }
 }

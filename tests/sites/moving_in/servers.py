@@ -77,7 +77,7 @@ class MovingSite(Site):
 
     def cyrus(self, name, more=""):
         """Starts the Cyrus of docs/stores.md. The proxies' account also gets a password, for imapc."""
-        cyrus.start(self, name, {MASTER_USER: MASTER_PASSWORD}, cyrus.manual_lines() + more)
+        cyrus.start_by_manual(self, name, {MASTER_USER: MASTER_PASSWORD}, more)
         self.register(name, PORTS | {"login": "external"})
 
     def courier(self, name, users, login="common"):
