@@ -34,7 +34,10 @@ public sealed record AuthenticationResult(AuthenticationOutcome Outcome, Directo
     /// </summary>
     public bool IsUntold { get; init; }
 
-    /// <summary>True if the directory may have accepted the login without looking at the password, which it leaves to the store.</summary>
+    /// <summary>
+    /// True if the directory may have accepted the login without looking at the password or its digest.
+    /// <see cref="CredentialCheck"/> says what follows from that.
+    /// </summary>
     public bool IsUnchecked { get; init; }
 
     /// <summary>True if the account counts as disabled only because an operator has locked it.</summary>

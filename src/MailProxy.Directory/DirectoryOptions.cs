@@ -37,8 +37,10 @@ public sealed class DirectoryOptions : ProviderOptions
     /// <summary>The domains whose users only the stores know.</summary>
     public IEnumerable<string> FindStoreDomains() => Providers.Where(provider => provider.IsStore).SelectMany(provider => provider.Store.Domains);
 
-    public bool MayLeavePasswordsUnchecked() =>
-        IsChain ? Chain.Exists(link => link.IsHttp && !link.HttpAuth.ChecksPasswords) : IsHttp && !HttpAuth.ChecksPasswords;
+    /// <summary>The providers that take passwords, each with the path of its settings below this section.</summary>
+    public IEnumerable<(string Path, ProviderOptions Provider)> FindPasswordProviders() => Providers
+        .Select((provider, index) => (Path: IsChain ? $"{nameof(Chain)}:{index}:" : "", Provider: provider))
+        .Where(entry => !entry.Provider.IsOAuth);
 
     public CredentialKinds Takes => Providers
         .Aggregate(CredentialKinds.None, (all, provider) => all | (provider.IsOAuth ? CredentialKinds.Tokens : CredentialKinds.Passwords));

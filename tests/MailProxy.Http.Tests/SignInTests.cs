@@ -203,6 +203,16 @@ public sealed partial class SignInTests : HttpTierFixture
     }
 
     [Fact]
+    public async Task A_password_that_the_directory_does_not_check_gets_no_cookie()
+    {
+        using var verdict = new FirstVerdict();
+        Directory.Pending = verdict;
+        using var answer = await SignInAsync(Alice, "secret", "/");
+        Assert.Equal((HttpStatusCode.ServiceUnavailable, false), (answer.StatusCode, answer.Headers.Contains("Set-Cookie")));
+        Assert.Null(await verdict.IsRight.Task.WaitAsync(Patience));
+    }
+
+    [Fact]
     public async Task A_form_that_is_too_large_or_of_another_kind_is_refused()
     {
         using var large = await SignInAsync(new string('a', 20_000), "secret", "/");

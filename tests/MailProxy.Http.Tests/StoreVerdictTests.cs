@@ -1,4 +1,3 @@
-using MailProxy.Directory;
 using MailProxy.Routing.Catalog;
 using Xunit;
 
@@ -11,15 +10,25 @@ public sealed class StoreVerdictTests : HttpTierFixture
         store.Id == "store-1" ? StoreTokenAnswer.ClientsOwn : StoreTokenAnswer.NotNeeded;
 
     [Theory]
-    [InlineData("alice", "/v1/me", 200, true)]
+    [InlineData("alice", "/v1/me", 200, null)]
     [InlineData("alice", "/v1/refused", 401, false)]
     [InlineData("bob", "/v1/refused", 503, null)]
+    [InlineData("bob", "/v1/me", 503, null)]
     public async Task Only_a_refusal_of_the_clients_own_password_is_counted(string user, string path, int status, bool? isRight)
     {
         using var verdict = new FirstVerdict();
         Directory.Pending = verdict;
         using var response = await SendAsync(Request(new Uri(User, path), $"{user}@example.org"));
         Assert.Equal((status, isRight), ((int)response.StatusCode, await verdict.IsRight.Task.WaitAsync(Patience)));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task The_store_learns_the_users_name_only_after_a_check(bool isChecked)
+    {
+        using var verdict = new FirstVerdict();
+        Directory.Pending = isChecked ? null : verdict;
+        var seen = await AnswerAsync(await SendAsync(Request(new Uri(User, "/v1/me"), "alice@example.org")));
+        Assert.Equal((isChecked, true), (seen.Headers.ContainsKey("X-MailProxy-User"), seen.Headers.ContainsKey("Authorization")));
     }
 
     [Fact]
@@ -32,18 +41,5 @@ public sealed class StoreVerdictTests : HttpTierFixture
         Client.CancelPendingRequests();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => request);
         Assert.False(await verdict.IsRight.Task.WaitAsync(Patience));
-    }
-
-    private sealed class FirstVerdict : IPendingVerdict
-    {
-        public TaskCompletionSource<bool?> IsRight { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public void Accepted() => IsRight.TrySetResult(true);
-
-        public void Refused() => IsRight.TrySetResult(false);
-
-        public void Abandoned() => IsRight.TrySetResult(false);
-
-        public void Dispose() => IsRight.TrySetResult(null);
     }
 }

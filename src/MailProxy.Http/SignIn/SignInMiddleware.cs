@@ -60,7 +60,7 @@ internal sealed class SignInMiddleware(
         }
 
         using var secret = new Secret(Encoding.UTF8.GetBytes(password));
-        var result = await authentication.AskAsync(UserAuthentication.RequestFor(context, user, secret), context.RequestAborted);
+        var result = await authentication.CheckAsync(UserAuthentication.RequestFor(context, user, secret), context.RequestAborted);
         if (result is { Outcome: AuthenticationOutcome.Authenticated, User: { } found })
         {
             sessions.Begin(context, found.Name, time.GetUtcNow() + options.Lifetime);

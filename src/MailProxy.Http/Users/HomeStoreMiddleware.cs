@@ -58,7 +58,7 @@ internal sealed class HomeStoreMiddleware(
             return;
         }
 
-        if (await AdmitAsync(context) is not { } user)
+        if (await AdmitAsync(context) is not { User: { } user } accepted)
         {
             outcomes.NotAdmitted(context);
             return;
@@ -81,7 +81,7 @@ internal sealed class HomeStoreMiddleware(
             {
                 if (isCurrent)
                 {
-                    await ServeAsync(context, target, user, decision);
+                    await ServeAsync(context, target, accepted, decision);
                     outcomes.Routed(context, user.Name, decision.StoreId);
                     return;
                 }
@@ -104,12 +104,12 @@ internal sealed class HomeStoreMiddleware(
     };
 
     // Returns null if the request needs no further answer.
-    private async ValueTask<DirectoryUser?> AdmitAsync(HttpContext context)
+    private async ValueTask<AuthenticationResult?> AdmitAsync(HttpContext context)
     {
-        var user = await authentication.AuthenticateAsync(context);
-        if (user is null || !Uploads.HasBody(context))
+        var accepted = await authentication.AuthenticateAsync(context);
+        if (accepted is not { User: { } user } || !Uploads.HasBody(context))
         {
-            return user;
+            return accepted;
         }
 
         var began = time.GetTimestamp();
@@ -121,17 +121,27 @@ internal sealed class HomeStoreMiddleware(
         }
 
         // The user may have been locked, or have got another home, meanwhile.
-        return time.GetElapsedTime(began) < LongWait ? user : await authentication.AuthenticateAsync(context);
+        return time.GetElapsedTime(began) < LongWait ? accepted : await authentication.AuthenticateAsync(context);
     }
 
-    private async Task ServeAsync(HttpContext context, string target, DirectoryUser user, RouteDecision decision)
+    private async Task ServeAsync(HttpContext context, string target, AuthenticationResult accepted, RouteDecision decision)
     {
         var started = time.GetTimestamp();
+        var user = accepted.User!;
         var login = stores.Tokens?.Invoke(decision.Store!, user.Name) ?? StoreTokenAnswer.NotNeeded;
         using var token = login.Token;
         if (login is { IsNeeded: true, Token: null })
         {
             logger.LogError("HTTP {User}: {Store} needs a token, but this proxy cannot sign any: set Stores:TokenKeyFile", user.Name, decision.StoreId);
+            await Refusals.UnavailableAsync(context, RetryAfterStore);
+            return;
+        }
+
+        var checkedBy = CredentialCheck.Of(accepted, isSentToStore: login.IsClients);
+        if (checkedBy == CheckedBy.Nobody)
+        {
+            logger.LogError(
+                "HTTP: {Problem}, because {Store} would not get it. {Advice}", CredentialCheck.NobodyChecks, decision.StoreId, CredentialCheck.Advice);
             await Refusals.UnavailableAsync(context, RetryAfterStore);
             return;
         }
@@ -148,7 +158,7 @@ internal sealed class HomeStoreMiddleware(
         // Return to the connection's own thread. This method may have left that thread while it waited for the directory, or for a move of the user.
         var home = (IHomeThreadFeature?)context.Features[typeof(IHomeThreadFeature)];
         await (home?.ReturnAsync() ?? ValueTask.CompletedTask);
-        var transformer = new StoreTransformer(options, user.Name, login, target);
+        var transformer = new StoreTransformer(options, checkedBy == CheckedBy.Directory ? user.Name : null, login, target);
         ForwarderError? error;
         var request = running.Add(context, user, decision);
         try

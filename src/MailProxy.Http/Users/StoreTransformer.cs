@@ -10,9 +10,11 @@ namespace MailProxy.Http.Users;
 /// its own. A store trusts the added headers only if the proxy proves its identity. The proof is a verified client certificate, or a token that the proxy has
 /// signed for this user.
 /// </summary>
-/// <param name="user">The user's name in the directory.</param>
+/// <param name="user">
+/// The user's name in the directory. Null if the store has to check the password: a web application might believe the name instead.
+/// </param>
 /// <param name="target">The request's path and query, not decoded.</param>
-internal sealed class StoreTransformer(HttpOptions options, string user, StoreTokenAnswer login, string target) : HttpTransformer
+internal sealed class StoreTransformer(HttpOptions options, string? user, StoreTokenAnswer login, string target) : HttpTransformer
 {
     /// <summary>The header with the user's name in the directory, in UTF-8.</summary>
     public const string UserHeader = "X-MailProxy-User";
@@ -54,12 +56,9 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
         headers.TryAddWithoutValidation("X-Forwarded-Host", host.Value);
         headers.TryAddWithoutValidation("X-Forwarded-Port", host.Port?.ToString(CultureInfo.InvariantCulture) ?? (request.IsHttps ? "443" : "80"));
 
-        // Headers are written as Latin-1, one octet per character. To send the name in UTF-8, each of its UTF-8 octets is turned into one character.
-        var name = Ascii.IsValid(user) ? user : Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(user));
-        headers.TryAddWithoutValidation(UserHeader, name);
-        if (options.UserHeader.Length > 0)
+        if (user is not null)
         {
-            headers.TryAddWithoutValidation(options.UserHeader, name);
+            AddUser(headers, user);
         }
 
         if (options.SignIn.IsOn && headers.TryGetValues(HeaderNames.Cookie, out var cookies))
@@ -121,6 +120,17 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
         }
 
         return isPassedOn;
+    }
+
+    private void AddUser(HttpRequestHeaders headers, string user)
+    {
+        // Headers are written as Latin-1, one octet per character. To send the name in UTF-8, each of its UTF-8 octets is turned into one character.
+        var name = Ascii.IsValid(user) ? user : Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(user));
+        headers.TryAddWithoutValidation(UserHeader, name);
+        if (options.UserHeader.Length > 0)
+        {
+            headers.TryAddWithoutValidation(options.UserHeader, name);
+        }
     }
 
     // The body of an event stream, a long poll or a slow download may begin much later than its headers, which the client then gets

@@ -28,7 +28,7 @@ internal static class StoreVerdict
         });
     }
 
-    // If a store refuses the proxy's own credentials, the status is 503. Many servers answer OPTIONS for anybody.
+    // No status proves the password, because a store may serve a path to anybody. A guesser could then clear the count.
     private static void Judge(HttpContext context, IPendingVerdict? pending, Action refused)
     {
         var status = context.Response.StatusCode;
@@ -41,10 +41,6 @@ internal static class StoreVerdict
         else if (context.RequestAborted.IsCancellationRequested || hasBadBody)
         {
             pending?.Abandoned();
-        }
-        else if (status is >= 200 and < 300 && !HttpMethods.IsOptions(context.Request.Method))
-        {
-            pending?.Accepted();
         }
         else
         {

@@ -15,8 +15,8 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
     public static AuthenticationRequest RequestFor(HttpContext context, string user, Secret password) =>
         new(user, "", password, "PLAIN", "http", ClientOf(context), context.Request.IsHttps);
 
-    /// <summary>Returns null if authentication failed. The client has then already got the error response.</summary>
-    public async ValueTask<DirectoryUser?> AuthenticateAsync(HttpContext context)
+    /// <summary>Returns the directory's answer, or null if it has refused. The client has then already got the error response.</summary>
+    public async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext context)
     {
         if (!await IsSafeAsync(context))
         {
@@ -30,14 +30,14 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
 
         using var secret = request.Secret;
         var result = await AskAsync(request with { ReportsStoreVerdict = true }, context.RequestAborted);
-        if (result.Outcome == AuthenticationOutcome.Authenticated && result.User is { } user)
+        if (result is { Outcome: AuthenticationOutcome.Authenticated, User: not null })
         {
             if (result.IsUnchecked)
             {
                 AwaitStoreVerdict(context, request, result.Pending);
             }
 
-            return user;
+            return result;
         }
 
         await RefuseAsync(context, result, request.Kind == CredentialKinds.Tokens);
@@ -63,8 +63,22 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
         return false;
     }
 
-    /// <summary>Asks the directory, and logs failures.</summary>
-    public async ValueTask<AuthenticationResult> AskAsync(AuthenticationRequest request, CancellationToken cancellationToken)
+    /// <summary>Checks a password that no store will get. It is refused if the directory leaves it to the store.</summary>
+    public async ValueTask<AuthenticationResult> CheckAsync(AuthenticationRequest request, CancellationToken cancellationToken)
+    {
+        var result = await AskAsync(request with { ReportsStoreVerdict = true }, cancellationToken);
+        if (result.Outcome != AuthenticationOutcome.Authenticated || CredentialCheck.Of(result, isSentToStore: false) != CheckedBy.Nobody)
+        {
+            return result;
+        }
+
+        result.Pending?.Dispose();
+        logger.LogError("HTTP: on the sign-in page, {Problem}. {Advice}", CredentialCheck.NobodyChecks, CredentialCheck.Advice);
+        return new(AuthenticationOutcome.TemporarilyUnavailable);
+    }
+
+    // Asks the directory, and logs failures.
+    private async ValueTask<AuthenticationResult> AskAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
         var result = await directory.AuthenticateAsync(request, cancellationToken);
         if (result is not { Outcome: AuthenticationOutcome.Authenticated, User: { } user })
@@ -79,7 +93,7 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
         return result;
     }
 
-    private async Task<DirectoryUser?> FindSignedInAsync(HttpContext context, SignInSessions signedIn)
+    private async Task<AuthenticationResult?> FindSignedInAsync(HttpContext context, SignInSessions signedIn)
     {
         if (await signedIn.FindUserAsync(context) is not { } name)
         {
@@ -94,9 +108,9 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
 
         using var nothing = new Secret([]);
         var result = await AskAsync(RequestFor(context, name, nothing) with { IsVouched = true }, context.RequestAborted);
-        if (result is { Outcome: AuthenticationOutcome.Authenticated, User: { } user })
+        if (result is { Outcome: AuthenticationOutcome.Authenticated, User: not null })
         {
-            return user;
+            return result;
         }
 
         if (result.Outcome == AuthenticationOutcome.TemporarilyUnavailable)
@@ -109,7 +123,7 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
         return await ChallengeAsync(context);
     }
 
-    private async Task<DirectoryUser?> ChallengeAsync(HttpContext context)
+    private async Task<AuthenticationResult?> ChallengeAsync(HttpContext context)
     {
         if (sessions is null || !SignInSessions.TrySendToPage(context))
         {

@@ -51,6 +51,11 @@ internal sealed class UserTestReport(string user, TextWriter? output)
             }
         }
 
+        if (result.IsUnchecked)
+        {
+            Tell("  the password is left to the store, because HttpAuth:ChecksPasswords is off");
+        }
+
         if (result.Outcome == AuthenticationOutcome.TemporarilyUnavailable)
         {
             Tell("  clients get a temporary failure, not the message that their password or token is wrong");

@@ -32,14 +32,18 @@ internal sealed class LoginSession(
             using var login = new UserLogin(session, services, served, deadline, attempt, store);
             await session.Connection.TakeTurnAsync();
             var step = await login.AuthenticateAsync();
-            if (relay is not null && step.Result == LoginResult.Authenticated && login.IsForRelay())
+            var isForRelay = relay is not null && step.Result == LoginResult.Authenticated && login.IsForRelay();
+            if (isForRelay && login.FindRelayRefusal() is { } refusal)
             {
-                login.Unchecked?.Accepted();
+                step = refusal;
+            }
+            else if (isForRelay)
+            {
                 attempt.Dispose();
                 session.Enter(SessionPhase.Answering);
                 services.RefusedLogins.Settle(session, attempt.AuthenticationId, client);
                 await AcceptForRelayAsync(login.User, attempt.AuthenticationId);
-                await relay.RunAsync(login.User, stop);
+                await relay!.RunAsync(login.User, stop);
                 return;
             }
 

@@ -22,6 +22,7 @@ internal sealed class UserLogin(
     private const int ReferralLimit = 2;
 
     private LoginMode _mode = LoginMode.Session;
+    private AuthenticationResult? _accepted;
     private DirectoryUser? _user;
     private RouteDecision? _routed;
     private StoreCredential? _credential;
@@ -70,7 +71,7 @@ internal sealed class UserLogin(
 
         session.Transcript?.Name(attempt.AuthenticationId);
         var result = await services.Directory.AuthenticateAsync(DirectoryLogin.RequestOf(attempt, session, this), deadline.Token);
-        Unchecked = UncheckedPassword.Of(result, attempt);
+        Unchecked = UncheckedPassword.Of(result);
         await session.Connection.ReturnHomeAsync();
 
         // Some mechanisms end with a message from the server. SCRAM ends with the server's signature, and OAUTHBEARER with the error for a refused token.
@@ -87,7 +88,7 @@ internal sealed class UserLogin(
             return failure;
         }
 
-        _user = result.User!;
+        (_accepted, _user) = (result, result.User!);
         DirectoryLogin.Accept(result, attempt, session);
         if (SessionAdmission.IsNeeded(services) && await SessionAdmission.CountAsync(session, services) is { } tooMany)
         {
@@ -185,9 +186,14 @@ internal sealed class UserLogin(
             return true;
         }
 
-        // Without a route, no store checks the password. A store's outage must not open the relay to strangers.
+        // A password that is left to the store must wait for a route.
         return route is { IsDone: true, Value.Store: { } store } ? !store.Ports.ContainsKey(StoreService.Submission) : Unchecked is null;
     }
+
+    /// <summary>Returns why this node must not take the user's messages itself, or null if it may.</summary>
+    public FailureReport? FindRelayRefusal() => CredentialCheck.Of(_accepted!, isSentToStore: false) == CheckedBy.Nobody
+        ? NobodyChecks("the proxy would relay the mail itself")
+        : null;
 
     /// <summary>Takes the step that follows. Steps are repeated when the user moves during the login, or an address fails.</summary>
     public ValueTask<LoginStep> NextAsync(LoginResult last)
@@ -236,16 +242,25 @@ internal sealed class UserLogin(
         }
 
         var credential = _mode != LoginMode.Session ? StoreCredential.ForTrial(session.Route!.Store!, attempt, services.Settings) : StoreCredential.For(
-            session.Route!.Store!, User, session.Master, attempt, services.Settings, ProtocolNames.Of(Protocol), session.Number,
-            isUnchecked: Unchecked is not null);
+            session.Route!.Store!, User, session.Master, attempt, services.Settings, ProtocolNames.Of(Protocol), session.Number);
         if (!credential.IsDone)
         {
             return Fail(credential.Report!);
         }
 
         _credential = credential.Value;
+        if (_mode == LoginMode.Session && CredentialCheck.Of(_accepted!, IsPasswordSent()) == CheckedBy.Nobody)
+        {
+            return Fail(NobodyChecks($"{session.Route!.StoreId} would not get it"));
+        }
+
         return LoginResult.Routed;
     }
+
+    private bool IsPasswordSent() => Unchecked is not null && attempt.Proof is null && _credential!.IsPassword(attempt.Secret);
+
+    private static FailureReport NobodyChecks(string why) =>
+        new(ProxyFailure.StoreRefusedLogin, $"{CredentialCheck.NobodyChecks}, because {why}. {CredentialCheck.Advice}", null);
 
     // Connects to the store's best address. After AddressFailed, connects to the next one.
     private async ValueTask<LoginStep> ConnectAsync()
@@ -514,7 +529,7 @@ internal sealed class UserLogin(
             IsUnlisted = User.IsOfStore || Unchecked is not null,
             IsUnproven = _addresses is { IsUnproven: true, IsGreeted: true },
         };
-        report = Unchecked?.Judge(report, _credential) ?? report;
+        report = Unchecked?.Judge(report) ?? report;
         if (_mode == LoginMode.Session)
         {
             report = DirectoryLogin.Review(report, User, _credential, services.Directory);

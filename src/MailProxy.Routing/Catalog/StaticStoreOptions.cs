@@ -44,6 +44,8 @@ public sealed class StaticStoreOptions
     /// </summary>
     public string Elsewhere { get; set; } = "";
 
+    public bool HasPort(StoreService service) => Ports.ContainsKey(service) || Addresses.Exists(address => address.Ports.ContainsKey(service));
+
     public IEnumerable<string> Validate(string path)
     {
         foreach (var domain in Domains.Where(domain => Uri.CheckHostName(domain) != UriHostNameType.Dns))

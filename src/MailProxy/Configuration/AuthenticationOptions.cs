@@ -87,13 +87,18 @@ public sealed class AuthenticationOptions
                 + "file, ldap with Mode hash, or a UserQuery with a column password.";
         }
 
-        if (Names.FirstOrDefault(name => name is "CRAM-MD5" or SaslMechanisms.Apop) is { } cram
-            && !providers.Any(provider => provider.ShowsSecrets || provider.IsHttp))
+        if (FindDigestMechanism() is { } cram && !providers.Any(provider => provider.ShowsSecrets || provider.IsHttp))
         {
             yield return $"{path}:{nameof(Mechanisms)}: {cram} needs a directory that gives the proxy the passwords in clear text ({{PLAIN}}): "
                 + "file, ldap with Mode hash, a UserQuery with a column password, or http, whose service checks the answer itself.";
         }
     }
+
+    /// <summary>Returns CRAM-MD5 or APOP, if one is listed.</summary>
+    internal string? FindDigestMechanism() => Names.FirstOrDefault(name => name is "CRAM-MD5" or SaslMechanisms.Apop);
+
+    /// <summary>False if the list has only mechanisms that send no password, such as those for tokens and certificates.</summary>
+    internal bool OffersPasswords() => Mechanisms.Count == 0 || Names.Any(name => name is "PLAIN" or "LOGIN");
 
     // In Dovecot's setting imap_capability, a leading + adds names to the default capabilities. The setting ImapCapabilities has no such feature, so names that
     // begin with a + are refused.

@@ -118,7 +118,7 @@ public sealed class ProxyConfig : INodeConfig
     internal bool HasCertificates => Tls.NamesCertificates || Acme.IsOn;
 
     /// <summary>Returns notes on valid settings that may not be what the operator wants, one sentence each.</summary>
-    public IEnumerable<string> FindNotes() => ForwardNotes().Concat(RelayNotes()).Concat(NeedsNoConsul
+    public IEnumerable<string> FindNotes() => ForwardNotes().Concat(NeedsNoConsul
         ? [$"{nameof(Routing)}:{nameof(Routing.Mode)}: the proxy listens once Consul has answered. If you have no Consul, set this to static: the auth_http service names the servers."]
         : []).Concat(Admin.DoveadmPasswordFile.Length > 0 && Listeners.Count > 0
         ? [$"{nameof(Admin)}:{nameof(Admin.DoveadmPasswordFile)}: this password is root over all mail, and this node serves users. Give it only to commands, and to an operations node."]
@@ -165,6 +165,7 @@ public sealed class ProxyConfig : INodeConfig
             errors.Add($"{nameof(Directory)}:Store:Domains: name your mail domains, or all incoming mail for the stores' users would be refused.");
         }
 
+        errors.AddRange(UncheckedPasswords.Validate(this));
         errors.AddRange(Homes.Validate(nameof(Homes), Directory));
         errors.AddRange(Shared.Validate(nameof(Shared)));
         errors.AddRange(Routing.Validate(nameof(Routing), Directory.NamesServers));
@@ -227,17 +228,6 @@ public sealed class ProxyConfig : INodeConfig
 
     private bool NeedsNoConsul => Routing.Mode == RoutingMode.Consul && Directory.NamesServers
         && Consul.Address.Length == 0 && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("CONSUL_HTTP_ADDR"));
-
-    private IEnumerable<string> RelayNotes()
-    {
-        // A server that the service names by its address always has a port for submission.
-        var mayRelay = Submission.Mode == SubmissionMode.Relay || Routing.Mode == RoutingMode.Consul || Routing.Stores.Count > 0;
-        if (mayRelay && Directory.MayLeavePasswordsUnchecked() && Listeners.Exists(listener => listener.Protocol == MailProtocol.Submission))
-        {
-            yield return "Directory:HttpAuth:ChecksPasswords: set this if your service checks passwords. If it does not, anybody can "
-                + "send mail wherever the proxy relays: with Submission:Mode relay, and for stores without a port for submission.";
-        }
-    }
 
     private IEnumerable<string> ForwardNotes() => Relay.Smarthost.Length > 0 || Relay.PoolService.Length > 0
         ? []

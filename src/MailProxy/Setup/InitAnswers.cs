@@ -14,6 +14,9 @@ internal sealed record InitAnswers(string HostName, StoreKind Store, string Stor
     /// <summary>The file with the private key for <see cref="Certificate"/>; null if the certificate's file contains the key.</summary>
     public string? Key { get; init; }
 
+    /// <summary>True if the operator has said that the auth_http service checks each password.</summary>
+    public bool ChecksPasswords { get; init; }
+
     /// <summary>The address of the proxy's listeners; null for all IPv4 addresses.</summary>
     public string? ListenAddress { get; init; }
 

@@ -7,6 +7,7 @@ internal sealed class InitQuestions
     private readonly Option<string?> _store = new("--store") { Description = "The mail server behind the proxy: dovecot, cyrus or reference." };
     private readonly Option<string?> _storeAddress = new("--store-address") { Description = "The name or IP address of that mail server." };
     private readonly Option<string?> _users = new("--users") { Description = "Who checks passwords: store (the mail server), file (a list at the proxy), or the URL of an auth_http service." };
+    private readonly Option<string?> _checks = new("--checks-passwords") { Description = "Whether the auth_http service checks each password: yes or no." };
     private readonly Option<string?> _certificate = new("--certificate") { Description = "The proxy's certificate: self-signed, acme, or a PEM file." };
     private readonly Option<FileInfo?> _key = new("--key") { Description = "The key of that PEM file. Default: in the file, or privkey.pem or NAME.key beside it." };
     private readonly Option<string?> _listen = new("--listen") { Description = "The IP address of the proxy's ports. Default: all IPv4 addresses." };
@@ -17,7 +18,8 @@ internal sealed class InitQuestions
     public void AddTo(Command command)
     {
         _store.CompletionSources.Add("dovecot", "cyrus", "reference");
-        foreach (var option in new Option[] { _hostName, _store, _storeAddress, _users, _certificate, _key, _acmeServer, _listen, _authorities, _trust })
+        Option[] options = [_hostName, _store, _storeAddress, _users, _checks, _certificate, _key, _acmeServer, _listen, _authorities, _trust];
+        foreach (var option in options)
         {
             command.Options.Add(option);
         }
@@ -53,6 +55,7 @@ internal sealed class InitQuestions
             AcmeServer = certificate == InitAnswers.Acme
                 ? Ask(parsed, _acmeServer, "Which ACME server? By naming it, you accept its terms.", "https://acme-v02.api.letsencrypt.org/directory", _ => null)
                 : null,
+            ChecksPasswords = users is not (InitAnswers.UsersFile or InitAnswers.StoresUsers) && AskWhetherServiceChecks(parsed, store),
             ListenAddress = parsed.GetValue(_listen),
             StoreAuthorities = parsed.GetValue(_authorities)?.FullName,
             TrustsStore = parsed.GetValue(_trust),
@@ -72,6 +75,20 @@ internal sealed class InitQuestions
         return Ask(
             parsed, _users, "4. Who checks passwords: that mail server (store), the proxy by its own list (file), or an auth_http service (its URL)?",
             InitAnswers.StoresUsers, UsersProblem, withoutInput: InitAnswers.UsersFile);
+    }
+
+    // The question has no default. Without an answer, the mail server checks the passwords, which is safe with any service.
+    private bool AskWhetherServiceChecks(ParseResult parsed, StoreKind store)
+    {
+        const string Question = "Does the auth_http service check each password (yes), or does it only name the mail server (no)?";
+        return Ask(parsed, _checks, Question, null, ProblemOf, withoutInput: "no") == "yes";
+
+        string? ProblemOf(string text) => text switch
+        {
+            "no" when store == StoreKind.Reference => "the reference store has no passwords, so it needs a service that checks them. If yours does, say yes.",
+            "yes" or "no" => null,
+            _ => "answer yes or no.",
+        };
     }
 
     private static string Ask(

@@ -24,11 +24,12 @@ internal static class ProxyTemplate
         var listeners = Listeners.Where(listener => listener.Services.Any(store.Ports.ContainsKey))
             .Select(listener => $$"""{ "Protocol": "{{listener.Protocol}}", {{address}}"Port": {{listener.Port}}, "Tls": "{{listener.Tls}}" }""");
         var ports = string.Join(", ", store.Ports.Select(port => $"\"{port.Key}\": {port.Value}"));
+        var checks = answers.ChecksPasswords ? "true" : "false";
         var directory = answers.Users switch
         {
             InitAnswers.StoresUsers => """{ "Provider": "store" }""",
             InitAnswers.UsersFile => """{ "Provider": "file", "File": { "Path": "users.json" } }""",
-            _ => $$"""{ "Provider": "http", "HttpAuth": { "Urls": [ {{Quoted(answers.Users)}} ] } }""",
+            _ => $$"""{ "Provider": "http", "HttpAuth": { "Urls": [ {{Quoted(answers.Users)}} ], "ChecksPasswords": {{checks}} } }""",
         };
         string Data(string name) => Quoted(folder.KeepsData(SetupFolder.Proxy, name) ? name : $"/var/lib/mailproxy/{name}");
         return $$"""

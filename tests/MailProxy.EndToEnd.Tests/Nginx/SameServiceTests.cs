@@ -271,7 +271,14 @@ public sealed class SameServiceTests
                 ["Directory"] = new
                 {
                     Provider = "http",
-                    HttpAuth = new { Urls = new[] { Service.Url }, Headers = new[] { "X-Auth-Key: k-17" }, Domains = new[] { "example.org" }, LookUp = "auth" },
+                    HttpAuth = new
+                    {
+                        Urls = new[] { Service.Url },
+                        Headers = new[] { "X-Auth-Key: k-17" },
+                        Domains = new[] { "example.org" },
+                        LookUp = "auth",
+                        ChecksPasswords = true,
+                    },
                     Cache = new { Positive = "00:00:00", Negative = "00:00:00", LastGood = "00:00:00" },
                 },
                 ["Routing"] = new { Mode = "static" },

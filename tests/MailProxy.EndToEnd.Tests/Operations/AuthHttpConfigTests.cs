@@ -8,27 +8,6 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 public sealed class AuthHttpConfigTests
 {
     [Theory]
-    [InlineData("false", "consul", true)]
-    [InlineData("true", "consul", false)]
-    [InlineData("false", "static", false)]
-    public async Task Check_tells_of_submission_for_which_nobody_may_check_the_password(string checks, string routing, bool isTold)
-    {
-        using var folder = new TempDirectory();
-        await File.WriteAllTextAsync(folder.File("proxy.json"), $$"""
-            {
-              "Node": { "Name": "x", "HostName": "mail.example.org" },
-              "Listeners": [ { "Protocol": "submission", "Port": 587, "Tls": "none" } ],
-              "Directory": { "Provider": "http", "HttpAuth": { "Urls": [ "http://127.0.0.1:9000/auth" ], "ChecksPasswords": {{checks}} } },
-              "Routing": { "Mode": "{{routing}}" },
-              "Stores": { "Login": "password" }
-            }
-            """, TestContext.Current.CancellationToken);
-        await using var check = MailProxyProcess.Start("check", "--config", folder.File("proxy.json"));
-        Assert.True(await check.ExitAsync() == 0, check.Output);
-        Assert.Equal(isTold, check.Output.Contains("anybody can send mail", StringComparison.Ordinal));
-    }
-
-    [Theory]
     [InlineData("http", "static", 0, "a valid proxy configuration")]
     [InlineData("http", "consul", 0, "Note: Routing:Mode: the proxy listens once Consul has answered")]
     [InlineData("static", "static", 1, "Routing:Stores: routing is static, so name at least one store")]

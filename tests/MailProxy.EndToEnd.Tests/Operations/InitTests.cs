@@ -22,6 +22,8 @@ public sealed class InitTests : IDisposable
     [Theory]
     [InlineData("--store cyrus --users file --certificate self-signed", "\"Id\": \"cyrus\"")]
     [InlineData("--store dovecot --users http://127.0.0.1:9000/auth --certificate own.crt", "own.key")]
+    [InlineData("--store dovecot --users http://127.0.0.1:9000/auth --certificate self-signed", "\"ChecksPasswords\": false")]
+    [InlineData("--store reference --users http://127.0.0.1:9000/auth --checks-passwords yes", "\"ChecksPasswords\": true")]
     [InlineData("--store reference --users file --certificate acme --acme-server https://ca.example/directory", "ca.example")]
     public async Task The_files_pass_the_check_and_only_owner_and_group_can_read_them(string answers, string expected)
     {
@@ -77,6 +79,7 @@ public sealed class InitTests : IDisposable
     [InlineData("", "", "--host-name: this question needs an answer")]
     [InlineData("", "mail.example.org\\nexchange", "--store: 'exchange' is not dovecot, cyrus or reference")]
     [InlineData("--host-name 'a\",\"b'", "", "is neither a host name nor an IP address")]
+    [InlineData(Flags + " --store reference --users http://127.0.0.1:9000/auth", "", "--checks-passwords: the reference store has no passwords")]
     [InlineData(Flags + " --store dovecot --users ldap", "", "For LDAP or SQL, take file now")]
     [InlineData(Flags + " --certificate none.pem", "", "--certificate: There is no file")]
     [InlineData(Flags + " --listen everywhere", "", "--listen: 'everywhere' is not an IP address")]

@@ -1,5 +1,6 @@
 using MailProxy.Directory;
 using MailProxy.Proxy.Login.StoreLogin;
+using MailProxy.Proxy.Submission;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -66,8 +67,9 @@ public sealed class UncheckedPasswordTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(StoreLoginMethod.Master, "", false, "UNAVAILABLE")]
-    [InlineData(StoreLoginMethod.Password, "master", false, "UNAVAILABLE")]
+    [InlineData(StoreLoginMethod.Master, "", true, "UNAVAILABLE")]
+    [InlineData(StoreLoginMethod.Common, "", true, "UNAVAILABLE")]
+    [InlineData(StoreLoginMethod.Password, "master", true, "UNAVAILABLE")]
     [InlineData(StoreLoginMethod.Password, "", true, "UNAVAILABLE")]
     [InlineData(StoreLoginMethod.Password, "mine", false, "AUTHENTICATIONFAILED")]
     public async Task Only_the_clients_own_unchecked_password_can_be_wrong(StoreLoginMethod method, string forStore, bool isChecked, string code)
@@ -80,19 +82,33 @@ public sealed class UncheckedPasswordTests : IAsyncDisposable
         await client.ExpectAsync($"a NO [{code}] *");
     }
 
-    [Theory, InlineData(true), InlineData(false)]
-    public async Task The_common_password_is_sent_only_for_a_checked_one(bool isChecked)
+    [Theory]
+    [InlineData(StoreLoginMethod.External, "")]
+    [InlineData(StoreLoginMethod.Master, "")]
+    [InlineData(StoreLoginMethod.Master, "mine")]
+    [InlineData(StoreLoginMethod.Common, "")]
+    [InlineData(StoreLoginMethod.Password, "master")]
+    public async Task A_password_that_the_store_would_not_get_opens_nothing(StoreLoginMethod method, string forStore)
     {
-        (_rig.Stores.Login, _options.HttpAuth.ChecksPasswords) = (StoreLoginMethod.Common, isChecked);
-        var store = await StartAsync(MailProtocol.Imap);
-        var client = await _rig.SendLoginAsync(MailProtocol.Imap, "mine");
-        if (isChecked)
-        {
-            await (await AwaitPasswordAsync(store, MailProtocol.Imap)).SendLineAsync(Wrong);
-        }
+        _rig.Stores.Login = method;
+        _headers.Add($"Auth-Pass: {forStore}");
+        await StartAsync(MailProtocol.Imap);
+        await (await _rig.SendLoginAsync(MailProtocol.Imap, "mine")).ExpectAsync("a NO [UNAVAILABLE] *");
+        Assert.Contains(_rig.Log.Entries, entry => entry.Text.Contains(CredentialCheck.NobodyChecks, StringComparison.Ordinal));
+    }
 
-        await client.ExpectAsync("a NO [UNAVAILABLE] *");
-        Assert.Equal(!isChecked, _rig.Log.Entries.Any(entry => entry.Text.Contains("nobody would check", StringComparison.Ordinal)));
+    [Theory]
+    [InlineData(SubmissionMode.Relay, "store-1", false, "454 *")]
+    [InlineData(SubmissionMode.Splice, "store-2", false, "454 *")]
+    [InlineData(SubmissionMode.Relay, "store-1", true, "235 *")]
+    [InlineData(SubmissionMode.Splice, "store-2", true, "235 *")]
+    public async Task The_proxy_relays_only_for_a_checked_password(SubmissionMode mode, string store, bool isChecked, string reply)
+    {
+        (_rig.Submission.Mode, _options.HttpAuth.ChecksPasswords) = (mode, isChecked);
+        _rig.Router.AddStore("store-2", login: null, submission: false);
+        _rig.Router.Pin("alice@example.org", store);
+        await StartAsync(MailProtocol.Submission);
+        await (await _rig.SendLoginAsync(MailProtocol.Submission, "any")).ExpectAsync(reply);
     }
 
     [Fact]

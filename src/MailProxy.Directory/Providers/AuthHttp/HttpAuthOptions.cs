@@ -64,8 +64,8 @@ public sealed class HttpAuthOptions
     public bool PassClientCertificate { get; set; }
 
     /// <summary>
-    /// The service checks each password itself, so a store's refusal is a fault of the store. If off, a client's password that the store refuses is a wrong
-    /// password.
+    /// The service checks each password itself. If off, its answer only names the user's store, and a login works only
+    /// if that store checks the client's own password (the login method password).
     /// </summary>
     /// <remarks>Many services only name the server, and their answer does not show that.</remarks>
     public bool ChecksPasswords { get; set; }

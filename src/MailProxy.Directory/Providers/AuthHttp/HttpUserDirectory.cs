@@ -165,7 +165,7 @@ public sealed class HttpUserDirectory : IDirectoryProvider
         return new AuthenticationResult(
             AuthenticationOutcome.Authenticated, UserOf(UserBehind(accepted.User, request.AuthenticationId), accepted.Home, accepted.Address, login), url)
         {
-            IsUnchecked = !_options.ChecksPasswords && request.Proof is null,
+            IsUnchecked = !_options.ChecksPasswords && request.Proof is not { IsVerified: true },
         };
     }
 

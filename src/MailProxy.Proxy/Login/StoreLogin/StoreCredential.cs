@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+
 namespace MailProxy.Proxy.Login.StoreLogin;
 
 /// <summary>The login method and secret that the proxy uses at a store for one session. The caller must dispose this object.</summary>
@@ -34,10 +36,8 @@ internal sealed class StoreCredential : IDisposable
     /// a secret for the method. After a failure, the client is told to try again later, and the log tells operators what to configure.
     /// </summary>
     /// <param name="master">The master user (an administrator who logs in as the user). Null if the client sent the user's own password.</param>
-    /// <param name="isUnchecked">True if the directory has left the client's password to the store.</param>
     public static Outcome<StoreCredential> For(
-        StoreNode node, DirectoryUser user, string? master, LoginAttempt attempt, ProxySettings settings, string protocol, ulong sessionNumber,
-        bool isUnchecked = false)
+        StoreNode node, DirectoryUser user, string? master, LoginAttempt attempt, ProxySettings settings, string protocol, ulong sessionNumber)
     {
         if (StoreLoginMethods.Of(node, settings.Stores.Login) is not { } method)
         {
@@ -49,10 +49,6 @@ internal sealed class StoreCredential : IDisposable
         {
             case StoreLoginMethod.Master when account is null:
                 return Refused($"{node.Id} asks for login 'master', but this proxy has no account there: set Stores:MasterUser and Stores:MasterPasswordFile");
-            case StoreLoginMethod.Common when isUnchecked:
-                return Refused(
-                    "with the login 'common', nobody would check the client's password: "
-                    + "if the directory does, set Directory:HttpAuth:ChecksPasswords");
             case StoreLoginMethod.Common when account is null:
                 return Refused(
                     $"{node.Id} asks for login 'common', but this proxy has no password for it: "
@@ -70,6 +66,11 @@ internal sealed class StoreCredential : IDisposable
                 return new StoreCredential(method, attempt.Secret, null) { Master = account };
         }
     }
+
+    /// <summary>True if the store gets this very password, and nothing else that would let the user in.</summary>
+    /// <remarks>The bytes are compared, because many services hand the client's password back as the one for the store.</remarks>
+    public bool IsPassword(Secret password) =>
+        Method == StoreLoginMethod.Password && CryptographicOperations.FixedTimeEquals(Secret.Octets.Span, password.Octets.Span);
 
     public void Dispose() => _own?.Dispose();
 

@@ -1,23 +1,17 @@
-using System.Security.Cryptography;
-
 namespace MailProxy.Proxy.Login.StoreLogin;
 
 /// <summary>A client's password that the directory has left to the store.</summary>
 /// <param name="pending">Counts the store's verdict. Null if the client's wrong passwords are not counted.</param>
-internal sealed class UncheckedPassword(Secret password, IPendingVerdict? pending) : IDisposable
+internal sealed class UncheckedPassword(IPendingVerdict? pending) : IDisposable
 {
-    public static UncheckedPassword? Of(AuthenticationResult result, LoginAttempt attempt) =>
-        result.IsUnchecked ? new(attempt.Secret, result.Pending) : null;
+    public static UncheckedPassword? Of(AuthenticationResult result) => result.IsUnchecked ? new(result.Pending) : null;
 
     public void Accepted() => pending?.Accepted();
 
     /// <summary>Turns the store's refusal of this password into a wrong password. Other failures stay as they are.</summary>
-    public FailureReport Judge(FailureReport report, StoreCredential? sent)
+    public FailureReport Judge(FailureReport report)
     {
-        // The octets are compared, because many services hand the client's password back as the one for the store.
-        var isOwn = sent is { Method: StoreLoginMethod.Password }
-            && CryptographicOperations.FixedTimeEquals(sent.Secret.Octets.Span, password.Octets.Span);
-        if (!report.MayBeWrongPassword || !isOwn)
+        if (!report.MayBeWrongPassword)
         {
             return report;
         }

@@ -77,6 +77,7 @@ public sealed class FaultyServiceTests : IAsyncDisposable
     public async Task Failures_for_names_that_anybody_can_make_up_are_no_fault(StoreService service, string answer)
     {
         _rig.Users = new Anybody(isListed: false);
+        _rig.Stores.Login = Proxy.Login.StoreLogin.StoreLoginMethod.Password;
         await A_service_is_faulty_if_it_keeps_failing_for_several_users(service, answer, isFaulty: false);
     }
 
