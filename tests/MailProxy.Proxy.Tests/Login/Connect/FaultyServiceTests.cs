@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using MailProxy.Directory;
+using MailProxy.Proxy.Login.StoreLogin;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Routing.Catalog;
 using MailProxy.Routing.Health;
@@ -23,6 +24,8 @@ public sealed class FaultyServiceTests : IAsyncDisposable
 
     public FaultyServiceTests()
     {
+        _rig.Router.AddStore("store-1", login: null);
+        _rig.Stores.Login = StoreLoginMethod.Master;
         _rig.Router.KeepOnFirstServer("store-1");
         _rig.Stores.Health.SilentUsers = 2;
 
@@ -77,7 +80,7 @@ public sealed class FaultyServiceTests : IAsyncDisposable
     public async Task Failures_for_names_that_anybody_can_make_up_are_no_fault(StoreService service, string answer)
     {
         _rig.Users = new Anybody(isListed: false);
-        _rig.Stores.Login = Proxy.Login.StoreLogin.StoreLoginMethod.Password;
+        _rig.Stores.Login = StoreLoginMethod.Password;
         await A_service_is_faulty_if_it_keeps_failing_for_several_users(service, answer, isFaulty: false);
     }
 
