@@ -23,9 +23,12 @@ public sealed record AuthenticationRequest(
 
     /// <summary>
     /// True if no password is to be checked. The directory then checks only that the user exists and may log in. For example, another provider has already
-    /// verified the user's token, or the user has signed in on the proxy's own page. Clients cannot set this property.
+    /// verified the user's token. Clients cannot set this property.
     /// </summary>
     public bool IsVouched { get; init; }
+
+    /// <summary>True if the directory has accepted this very password before, as with a sign-in cookie. If it is wrong now, that is no guess.</summary>
+    public bool IsRepeated { get; init; }
 
     /// <summary>
     /// True if this is not a login, but an operator's query for the state of the account. The result then also says whether the password is locked or has

@@ -15,18 +15,28 @@ public sealed class SignInCookiesTests
     [InlineData("jürgen@exämple.org")]
     public void A_cookie_names_its_user_and_its_end_in_secret(string user)
     {
-        var (one, two) = (_cookies.Write(user, End), _cookies.Write(user, End));
+        var credentials = new SignInCredentials(user, "Alias", "sécret");
+        var (one, two) = (_cookies.Write(credentials, End), _cookies.Write(credentials, End));
         Assert.NotEqual(one, two);
         var read = _cookies.Read(one)!;
-        Assert.Equal((user, End), (read.User, read.End));
+        Assert.Equal((credentials, End), (read.Credentials, read.End));
+        Assert.DoesNotContain("sécret", read.ToString(), StringComparison.Ordinal);
         Assert.NotEqual(read.Id, _cookies.Read(two)!.Id);
         Assert.Null(new SignInCookies([.. new byte[31], 1]).Read(one));
     }
 
     [Fact]
+    public void A_cookie_hides_the_length_of_the_password_and_has_room_for_the_longest()
+    {
+        string Write(int length) => _cookies.Write(new(new string('u', 320), "a", new string('p', length)), End);
+        Assert.Equal(Write(1).Length, Write(40).Length);
+        Assert.NotNull(_cookies.Read(Write(SignInCookies.LongestCredentials - 1)));
+    }
+
+    [Fact]
     public void A_changed_cookie_is_worth_nothing()
     {
-        var cookie = _cookies.Write("alice@example.org", End);
+        var cookie = _cookies.Write(new("alice@example.org", "alice", "secret"), End);
         for (var i = 0; i < cookie.Length - 1; i++)
         {
             Assert.Null(_cookies.Read(cookie[..i] + (cookie[i] == 'A' ? 'B' : 'A') + cookie[(i + 1)..]));

@@ -51,7 +51,7 @@ public sealed partial class SignInTests : HttpTierFixture
 
         var seen = await AnswerAsync(await SendAsync(Browse("/v1/inbox", $"theme=dark; {cookie.Split(';')[0]}; session=1")));
         Assert.Equal(("store-1", Alice, "theme=dark; session=1"), (seen.Store, seen.Headers["X-MailProxy-User"], seen.Headers["Cookie"]));
-        Assert.Equal((Alice, true), (Directory.Last!.AuthenticationId, Directory.Last.IsVouched));
+        Assert.Equal((Alice, true), (Directory.Last!.AuthenticationId, Directory.Last.IsRepeated));
     }
 
     [Theory]
@@ -156,13 +156,24 @@ public sealed partial class SignInTests : HttpTierFixture
     public async Task A_cookie_ends_with_its_time_and_with_the_account()
     {
         var cookies = new SignInCookies(_key);
-        string Cookie(int seconds) => $"{SignInCookies.Name}={cookies.Write(Alice, DateTimeOffset.UtcNow.AddSeconds(seconds))}";
+        string Cookie(int seconds) => $"{SignInCookies.Name}={cookies.Write(new(Alice, Alice, "secret"), DateTimeOffset.UtcNow.AddSeconds(seconds))}";
         Assert.Equal(HttpStatusCode.OK, (await SendAsync(Browse("/v1/", Cookie(60)))).StatusCode);
         Assert.Equal(HttpStatusCode.SeeOther, (await SendAsync(Browse("/v1/", Cookie(-1)))).StatusCode);
         Directory.Right = AuthenticationOutcome.Disabled;
         Assert.Equal(HttpStatusCode.SeeOther, (await SendAsync(Browse("/v1/", Cookie(60)))).StatusCode);
         Directory.Right = AuthenticationOutcome.TemporarilyUnavailable;
         await RefusedForNowAsync(await SendAsync(Browse("/v1/", Cookie(60))));
+    }
+
+    [Theory]
+    [InlineData(Alice, "the old password")]
+    [InlineData("an alias that has become Bob's", "secret")]
+    public async Task A_cookie_ends_with_its_credentials(string name, string password)
+    {
+        var cookie = new SignInCookies(_key).Write(new(Alice, name, password), DateTimeOffset.UtcNow.AddHours(1));
+        using var answer = await SendAsync(Browse("/v1/", $"{SignInCookies.Name}={cookie}"));
+        Assert.Equal(HttpStatusCode.SeeOther, answer.StatusCode);
+        Assert.Contains("expires=Thu, 01 Jan 1970", CookieOf(answer), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -217,6 +228,8 @@ public sealed partial class SignInTests : HttpTierFixture
     {
         using var large = await SignInAsync(new string('a', 20_000), "secret", "/");
         Assert.Equal(HttpStatusCode.RequestEntityTooLarge, large.StatusCode);
+        using var lengthy = await SignInAsync(new string('a', SignInCookies.LongestCredentials), "secret", "/");
+        Assert.Contains("too long", await lengthy.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         foreach (var body in new[] { string.Concat(Enumerable.Repeat("a&", 2_000)), "{\"user\":\"alice\"}" })
         {
             using var content = new StringContent(body, null, body[0] == 'a' ? "application/x-www-form-urlencoded" : "application/json");

@@ -26,7 +26,7 @@ public sealed class UserAuthenticationTests
         context.Connection.RemoteIpAddress = IPAddress.Loopback;
         if (isSignedIn)
         {
-            context.Request.Headers.Cookie = $"{SignInCookies.Name}={cookies.Write("alice@example.org", DateTimeOffset.UtcNow.AddHours(1))}";
+            context.Request.Headers.Cookie = $"{SignInCookies.Name}={cookies.Write(new("alice@example.org", "alice@example.org", "secret"), DateTimeOffset.UtcNow.AddHours(1))}";
         }
         else
         {

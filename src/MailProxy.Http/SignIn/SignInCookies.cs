@@ -5,8 +5,8 @@ using System.Security.Cryptography;
 namespace MailProxy.Http.SignIn;
 
 /// <summary>
-/// Makes and reads the cookies of users who signed in on the page. A cookie contains the user's name and an expiry time. The cookie is encrypted with a key
-/// that all proxies have.
+/// Makes and reads the cookies of users who signed in on the page. A cookie contains the user's credentials and an expiry time, and is encrypted with a key
+/// that all proxies have. The credentials are checked at each request, so whatever revokes a password also revokes its cookies.
 /// </summary>
 internal sealed class SignInCookies(byte[] key)
 {
@@ -16,6 +16,11 @@ internal sealed class SignInCookies(byte[] key)
     /// </summary>
     public const string Name = "__Host-mailproxy";
 
+    /// <summary>The most bytes of a name and a password together that fit into a cookie.</summary>
+    public const int LongestCredentials = 2_000;
+
+    // The text is padded to a multiple of this, so that the cookie's length does not show the password's.
+    private const int BlockOctets = 128;
     private const int SaltOctets = 16;
     private const int TagOctets = 16;
     private const int EndOctets = sizeof(long);
@@ -27,9 +32,10 @@ internal sealed class SignInCookies(byte[] key)
     private static readonly byte[] Nonce = new byte[12];
 
     /// <summary>Creates the encrypted cookie value for a sign-in that expires at <paramref name="end"/>.</summary>
-    public string Write(string user, DateTimeOffset end)
+    public string Write(SignInCredentials credentials, DateTimeOffset end)
     {
-        byte[] text = [.. new byte[EndOctets], .. Encoding.UTF8.GetBytes(user)];
+        var fields = Encoding.UTF8.GetBytes($"{credentials.User}\0{credentials.LoginName}\0{credentials.Password}");
+        byte[] text = [.. new byte[EndOctets], .. fields, .. new byte[BlockOctets - (fields.Length % BlockOctets)]];
         BinaryPrimitives.WriteInt64BigEndian(text, end.ToUnixTimeSeconds());
         var octets = new byte[SaltOctets + text.Length + TagOctets];
         var salt = octets.AsSpan(0, SaltOctets);
@@ -66,18 +72,26 @@ internal sealed class SignInCookies(byte[] key)
         }
 
         var end = DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(text));
-        return new SignedIn(Encoding.UTF8.GetString(text.AsSpan(EndOctets)), end, Convert.ToHexStringLower(salt));
+        var fields = Encoding.UTF8.GetString(text.AsSpan(EndOctets)).Split('\0', 4);
+        return new SignedIn(new(fields[0], fields[1], fields[2]), end, Convert.ToHexStringLower(salt));
     }
 
     private AesGcm CipherFor(ReadOnlySpan<byte> salt)
     {
         Span<byte> cipherKey = stackalloc byte[32];
-        HKDF.DeriveKey(HashAlgorithmName.SHA256, key, cipherKey, salt, "mailproxy sign-in"u8);
+        HKDF.DeriveKey(HashAlgorithmName.SHA256, key, cipherKey, salt, "mailproxy sign-in credentials"u8);
         return new AesGcm(cipherKey, TagOctets);
     }
 }
 
 /// <summary>A user who signed in on the page.</summary>
-/// <param name="User">The user's name in the directory.</param>
 /// <param name="Id">The unique id of this sign-in.</param>
-internal sealed record SignedIn(string User, DateTimeOffset End, string Id);
+internal sealed record SignedIn(SignInCredentials Credentials, DateTimeOffset End, string Id);
+
+/// <summary>What the directory has accepted at a sign-in. No text has a control character.</summary>
+/// <param name="User">The user's name in the directory.</param>
+/// <param name="LoginName">The name as it was typed, such as an alias or a master user's name.</param>
+internal sealed record SignInCredentials(string User, string LoginName, string Password)
+{
+    public override string ToString() => User;
+}

@@ -59,11 +59,17 @@ internal sealed class SignInMiddleware(
             return;
         }
 
+        if (Encoding.UTF8.GetByteCount(user + password) > SignInCookies.LongestCredentials)
+        {
+            await page.AskAsync(context, StatusCodes.Status400BadRequest, target, problem: "The mail address or the password is too long.");
+            return;
+        }
+
         using var secret = new Secret(Encoding.UTF8.GetBytes(password));
         var result = await authentication.CheckAsync(UserAuthentication.RequestFor(context, user, secret), context.RequestAborted);
         if (result is { Outcome: AuthenticationOutcome.Authenticated, User: { } found })
         {
-            sessions.Begin(context, found.Name, time.GetUtcNow() + options.Lifetime);
+            sessions.Begin(context, new(found.Name, user, password), time.GetUtcNow() + options.Lifetime);
             context.Response.StatusCode = StatusCodes.Status303SeeOther;
             context.Response.Headers.Location = target;
             return;

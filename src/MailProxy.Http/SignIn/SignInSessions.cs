@@ -14,16 +14,15 @@ internal sealed class SignInSessions(SignInCookies cookies, CrossOrigin origins,
     private const int LongestTarget = 4_000;
 
     /// <summary>Signs a user in at this browser.</summary>
-    /// <param name="user">The user's name in the directory.</param>
-    public void Begin(HttpContext context, string user, DateTimeOffset end)
+    public void Begin(HttpContext context, SignInCredentials credentials, DateTimeOffset end)
     {
         // The web application's cookies may belong to another user, so they are deleted. They are kept only if the same user was signed in at this browser.
-        if (cookies.Read(context.Request.Cookies[SignInCookies.Name])?.User != user)
+        if (cookies.Read(context.Request.Cookies[SignInCookies.Name])?.Credentials.User != credentials.User)
         {
             DeleteCookies(context);
         }
 
-        context.Response.Cookies.Append(SignInCookies.Name, cookies.Write(user, end), Attributes);
+        context.Response.Cookies.Append(SignInCookies.Name, cookies.Write(credentials, end), Attributes);
     }
 
     /// <summary>Signs the user out.</summary>
@@ -40,10 +39,13 @@ internal sealed class SignInSessions(SignInCookies cookies, CrossOrigin origins,
         DeleteCookies(context);
     }
 
-    /// <summary>Returns the name of the user who signed in at this browser, or null if nobody did.</summary>
-    public async ValueTask<string?> FindUserAsync(HttpContext context) =>
+    /// <summary>Makes the browser drop a cookie whose credentials were refused, so that it does not try them again.</summary>
+    public static void Drop(HttpContext context) => context.Response.Cookies.Delete(SignInCookies.Name, Attributes);
+
+    /// <summary>Returns the credentials of the user who signed in at this browser, or null if nobody did.</summary>
+    public async ValueTask<SignInCredentials?> FindAsync(HttpContext context) =>
         cookies.Read(context.Request.Cookies[SignInCookies.Name]) is { } session && session.End > time.GetUtcNow()
-            && (signOuts is null || !await signOuts.ContainsAsync(session.Id)) ? session.User : null;
+            && (signOuts is null || !await signOuts.ContainsAsync(session.Id)) ? session.Credentials : null;
 
     /// <summary>Returns true if another website made the browser send this request.</summary>
     public bool IsForged(HttpRequest request) => CrossSite.IsForged(request, origins.Allows);

@@ -149,7 +149,7 @@ internal sealed class HomeStoreMiddleware(
         if (login.IsClients && context.Request.Headers.Authorization.Count == 0)
         {
             logger.LogError(
-                "HTTP {User}: {Store} checks users' passwords itself, and the sign-in page keeps none: let the proxy log in by token, external or master",
+                "HTTP {User}: {Store} checks users' passwords itself, and the sign-in page passes none on: let the proxy log in by token, external or master",
                 user.Name, decision.StoreId);
             await Refusals.UnavailableAsync(context, RetryAfterStore);
             return;

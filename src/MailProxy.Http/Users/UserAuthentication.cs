@@ -95,7 +95,7 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
 
     private async Task<AuthenticationResult?> FindSignedInAsync(HttpContext context, SignInSessions signedIn)
     {
-        if (await signedIn.FindUserAsync(context) is not { } name)
+        if (await signedIn.FindAsync(context) is not { } credentials)
         {
             return await ChallengeAsync(context);
         }
@@ -106,9 +106,9 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
             return null;
         }
 
-        using var nothing = new Secret([]);
-        var result = await AskAsync(RequestFor(context, name, nothing) with { IsVouched = true }, context.RequestAborted);
-        if (result is { Outcome: AuthenticationOutcome.Authenticated, User: not null })
+        using var password = new Secret(Encoding.UTF8.GetBytes(credentials.Password));
+        var result = await CheckAsync(RequestFor(context, credentials.LoginName, password) with { IsRepeated = true }, context.RequestAborted);
+        if (result.Outcome == AuthenticationOutcome.Authenticated && result.User?.Name == credentials.User)
         {
             return result;
         }
@@ -119,7 +119,8 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
             return null;
         }
 
-        // The account was deleted or disabled after the user signed in. The sign-in page tells the user more.
+        // The password or the account has changed since the user signed in. The sign-in page tells the user more.
+        SignInSessions.Drop(context);
         return await ChallengeAsync(context);
     }
 
@@ -158,7 +159,7 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
         {
             logger.LogWarning("HTTP: the directory cannot answer: {Detail} (user <{User}> from {Client})", result.Detail, user, request.Client?.Address);
         }
-        else if (!request.IsVouched && _refusals.Takes(request.Client))
+        else if (!request.IsRepeated && _refusals.Takes(request.Client))
         {
             // fail2ban blocks addresses that appear in this log line. The line is not written for users with a valid sign-in cookie, because they are not
             // guessing passwords.

@@ -200,12 +200,12 @@ public sealed class ProxyConfig : INodeConfig
         errors.AddRange(Http.Validate(nameof(Http)));
         if (Http.SignIn.IsOn && Stores.Login is StoreLoginMethod.Password or StoreLoginMethod.Bearer)
         {
-            errors.Add($"{nameof(Stores)}:{nameof(Stores.Login)}: '{Stores.Login.ToString().ToLowerInvariant()}' does not work with {nameof(Http)}:{nameof(Http.SignIn)}, which keeps no passwords; use token, external or master.");
+            errors.Add($"{nameof(Stores)}:{nameof(Stores.Login)}: '{Stores.Login.ToString().ToLowerInvariant()}' does not work with {nameof(Http)}:{nameof(Http.SignIn)}, which passes no passwords on; use token, external or master.");
         }
 
         foreach (var (index, store) in Routing.Stores.Index().Where(entry => Http.SignIn.IsOn && entry.Item.Login.ToUpperInvariant() is "PASSWORD" or "BEARER"))
         {
-            errors.Add($"{nameof(Routing)}:{nameof(Routing.Stores)}:{index}:{nameof(store.Login)}: '{store.Login}' does not work with {nameof(Http)}:{nameof(Http.SignIn)}, which keeps no passwords; use token, external or master.");
+            errors.Add($"{nameof(Routing)}:{nameof(Routing.Stores)}:{index}:{nameof(store.Login)}: '{store.Login}' does not work with {nameof(Http)}:{nameof(Http.SignIn)}, which passes no passwords on; use token, external or master.");
         }
 
         if (Http.SignIn.IsOn && !Directory.Takes.HasFlag(CredentialKinds.Passwords))

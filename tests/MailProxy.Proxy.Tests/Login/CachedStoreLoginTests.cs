@@ -77,7 +77,8 @@ public sealed class CachedStoreLoginTests : IAsyncLifetime
     [Fact]
     public async Task A_sign_in_cookie_does_not_work_while_the_store_refuses_the_account()
     {
-        var cookie = new AuthenticationRequest("alice@example.org", "", new Secret([]), "PLAIN", "http", null, true) { IsVouched = true };
+        using var password = new Secret("secret"u8.ToArray());
+        var cookie = new AuthenticationRequest("alice@example.org", "", password, "PLAIN", "http", null, true) { IsRepeated = true };
         foreach (var reply in new[] { "NO [CONTACTADMIN] Suspended", "OK [CAPABILITY IMAP4rev1] in" })
         {
             await _directory.AuthenticateAsync(cookie, CancellationToken.None);

@@ -47,7 +47,8 @@ internal sealed class ThrottledDirectory(
 
     private async ValueTask<AuthenticationResult> JudgeAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
-        if (request.IsVouched || request.Proof is { IsVerified: true } || (!_exempt.IsEmpty && _exempt.Contains(request.Client)))
+        var isVerified = request.IsVouched || request.IsRepeated || request.Proof is { IsVerified: true };
+        if (isVerified || (!_exempt.IsEmpty && _exempt.Contains(request.Client)))
         {
             // This login is not throttled, for one of two reasons. The client's IP address may be exempt. Or the client's identity was already verified, so the
             // client is not guessing a password.

@@ -5,12 +5,8 @@ namespace MailProxy.Directory.Providers.Stores;
 internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreCheck? check, string delimiters) : IDirectoryProvider
 {
     private const string Untold = "only the user's store knows the account";
-    private const int MostSuspended = 10_000;
 
     private readonly DomainSet _domains = new(options.Domains);
-
-    // The stores' last refusal of each suspended account. A sign-in cookie has no password with which to ask again.
-    private readonly ConcurrentLru<string, AuthenticationResult> _suspended = new(MostSuspended);
 
     public string? DefaultDomain => options.DefaultDomain;
 
@@ -41,12 +37,7 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
             return new(AuthenticationOutcome.NotAuthorized, Detail: $"a store can check only a password, and {request.Mechanism} sends none");
         }
 
-        if (request is { IsVouched: true, IsInspection: false } && _suspended.TryGet(name, out var refusal))
-        {
-            return refusal;
-        }
-
-        // An operator's question, or the cookie of a sign-in whose password a store has accepted.
+        // An operator's question.
         if (request.IsVouched)
         {
             return new(AuthenticationOutcome.Authenticated, UserOf(name), Untold) { IsUntold = true };
@@ -64,17 +55,7 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
         }
 
         var result = request.StoreLogin is { } login ? await login.TryAsync(UserOf(name)) : null;
-        result ??= await check(UserOf(name), request, cancellationToken);
-        if (result is { Outcome: AuthenticationOutcome.Disabled, StoreFault.MayBeWrongPassword: false })
-        {
-            _suspended.AddOrUpdate(name, result);
-        }
-        else if (result.Outcome == AuthenticationOutcome.Authenticated)
-        {
-            _suspended.TryRemove(name);
-        }
-
-        return result;
+        return result ?? await check(UserOf(name), request, cancellationToken);
     }
 
     public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken)
