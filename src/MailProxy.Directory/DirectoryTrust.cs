@@ -19,7 +19,8 @@ public static class DirectoryTrust
         provider.Ldap.Authorities, provider.OAuth.Authorities, .. FilesIn(provider.Sql.ConnectionString),
     ];
 
-    private static string[] FilesIn(string connectionString)
+    /// <summary>Returns the files with certificates and keys that a database's connection string names.</summary>
+    public static string[] FilesIn(string connectionString)
     {
         try
         {

@@ -9,10 +9,10 @@ namespace MailProxy.Http;
 public sealed record UserTrafficParts(IUserDirectory Directory, IRouter Router, StoreHttpClientSettings Stores)
 {
     /// <summary>
-    /// Returns the options for a TLS handshake. The argument is the server name that the client sent, or null if it sent
+    /// Returns the options for a TLS handshake. The first argument is the server name that the client sent, or null if it sent
     /// none. Needed only if <see cref="HttpOptions.Tls"/> is on.
     /// </summary>
-    public Func<string?, SslServerAuthenticationOptions>? TlsFor { get; init; }
+    public Func<string?, Microsoft.AspNetCore.Connections.ConnectionContext, SslServerAuthenticationOptions>? TlsFor { get; init; }
 
     /// <summary>Knows which store addresses are down, also for the mail protocols. Null to try all addresses.</summary>
     public StoreHealthMonitor? Health { get; init; }

@@ -40,7 +40,7 @@ public sealed class ReferenceTests
     private static readonly Dictionary<string, string[]> AllowedPackages = new()
     {
         ["MailProxy.Protocols"] = ["Microsoft.CodeAnalysis.PublicApiAnalyzers"],
-        ["MailProxy.Transport"] = ["Microsoft.CodeAnalysis.PublicApiAnalyzers"],
+        ["MailProxy.Transport"] = ["Microsoft.CodeAnalysis.PublicApiAnalyzers", "BouncyCastle.Cryptography"],
         ["MailProxy.Directory"] =
             ["System.DirectoryServices.Protocols", "Npgsql", "Microsoft.Data.Sqlite", "BitFaster.Caching", "Konscious.Security.Cryptography.Argon2",
                 "StackExchange.Redis", "MySqlConnector", "Microsoft.IdentityModel.JsonWebTokens"],

@@ -116,7 +116,7 @@ public abstract class HttpTierFixture : IAsyncLifetime
         };
         var users = new UserTrafficParts(Directory, Router, stores)
         {
-            TlsFor = _ => new SslServerAuthenticationOptions { ServerCertificateContext = Certificate },
+            TlsFor = (_, _) => new SslServerAuthenticationOptions { ServerCertificateContext = Certificate },
             Health = Health,
             Mail = Mail,
             Ended = end => Outcomes.Enqueue(end.Outcome),

@@ -44,3 +44,7 @@ public sealed class PortableFamilyTests() : FamilySuite(time => new PortableTran
 public sealed class PortableRecordFloodTests() : RecordFloodSuite(time => new PortableTransport(time));
 
 public sealed class PortableLastOctetsTests() : LastOctetsSuite(time => new PortableTransport(time));
+
+public sealed class PortableCrlTests() : CrlSuite(time => new PortableTransport(time));
+
+public sealed class MemoryCrlTests() : CrlSuite(time => new MemoryTransport(time));

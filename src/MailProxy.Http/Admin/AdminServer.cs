@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Http.Hosting;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 
@@ -29,7 +30,7 @@ public sealed class AdminServer : IAsyncDisposable
     /// <param name="mapRequests">Adds the requests below <c>/v1</c>.</param>
     /// <param name="roleOfNode">Returns the rights that a verified client certificate gives below <c>/v1</c> without a token, or null.</param>
     public AdminServer(
-        IPEndPoint endPoint, Func<AdminToken?> token, Func<SslServerAuthenticationOptions>? tls, Action<WebApplication> mapRequests,
+        IPEndPoint endPoint, Func<AdminToken?> token, Func<ConnectionContext, SslServerAuthenticationOptions>? tls, Action<WebApplication> mapRequests,
         ILoggerFactory loggers, AdminExtension? extension = null, Func<X509Certificate2, AdminRole?>? roleOfNode = null)
     {
         var logger = loggers.CreateLogger(LogCategory);
@@ -44,7 +45,7 @@ public sealed class AdminServer : IAsyncDisposable
             {
                 if (tls is not null)
                 {
-                    listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(tls()) });
+                    listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = handshake => ValueTask.FromResult(tls(handshake.Connection)) });
                 }
             },
             extension?.AddServices,

@@ -121,12 +121,13 @@ internal static class UserTrafficHost
     }
 
     // The certificate is read for each handshake, because certificates are renewed while the node runs.
-    private static TlsHandshakeCallbackOptions HandshakeWith(Func<string?, SslServerAuthenticationOptions> tlsFor) => new()
+    private static TlsHandshakeCallbackOptions HandshakeWith(
+        Func<string?, Microsoft.AspNetCore.Connections.ConnectionContext, SslServerAuthenticationOptions> tlsFor) => new()
     {
         OnConnection = handshake =>
         {
             RequestOutcomes.NoteHello(handshake.Connection);
-            return ValueTask.FromResult(tlsFor(handshake.ClientHelloInfo.ServerName is { Length: > 0 } name ? name : null));
+            return ValueTask.FromResult(tlsFor(handshake.ClientHelloInfo.ServerName is { Length: > 0 } name ? name : null, handshake.Connection));
         },
 
         // As in nginx. The handshakes of a storm would pass Kestrel's 10 s together.

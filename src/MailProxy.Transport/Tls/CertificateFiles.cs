@@ -31,7 +31,7 @@ public sealed class CertificateFiles
     public static IEnumerable<string> FaultsOf(string certificateSetting, string certificate, string keySetting, string? key)
     {
         var errors = new List<string>();
-        if (PemFiles.FindProblem(certificate) is { } problem)
+        if (PemFiles.FindProblem(() => PemFiles.LoadChain(certificate).ToList().ForEach(one => one.Dispose())) is { } problem)
         {
             errors.Add($"{certificateSetting}: {problem}");
         }

@@ -37,9 +37,14 @@ public static class CertificateFitness
     public static CertificateStage StageOf(X509Certificate2 certificate, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(certificate);
-        var left = certificate.NotAfter.ToUniversalTime() - now.UtcDateTime;
+        return StageOf(certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime(), now);
+    }
+
+    internal static CertificateStage StageOf(DateTime from, DateTime to, DateTimeOffset now)
+    {
+        var left = to - now.UtcDateTime;
         return left < TimeSpan.Zero ? CertificateStage.Over
-            : left > (certificate.NotAfter - certificate.NotBefore) / 4 || left > TimeSpan.FromDays(30) ? CertificateStage.Good
+            : left > (to - from) / 4 || left > TimeSpan.FromDays(30) ? CertificateStage.Good
             : left > TimeSpan.FromDays(7) ? CertificateStage.Month
             : left > TimeSpan.FromDays(1) ? CertificateStage.Week
             : CertificateStage.Day;
@@ -85,7 +90,7 @@ public static class CertificateFitness
         var other => other ?? "unknown",
     };
 
-    private static string Text(DateTime time) => time.ToString("u", CultureInfo.InvariantCulture);
+    internal static string Text(DateTime time) => time.ToString("u", CultureInfo.InvariantCulture);
 
     private static string Days(TimeSpan time)
     {

@@ -6,6 +6,7 @@ namespace MailProxy.Transport.Tls;
 internal static class CertificateRefusal
 {
     public const string Missing = "it sent no certificate";
+    public const string Unreadable = "its certificate cannot be read";
 
     // The maximum length of a name in the log, in characters. Names need a limit, because they may come from an untrusted certificate.
     private const int LongestName = 120;
@@ -36,7 +37,7 @@ internal static class CertificateRefusal
         }
         catch (CryptographicException)
         {
-            return "its certificate cannot be read";
+            return Unreadable;
         }
     }
 

@@ -17,6 +17,7 @@ public sealed class CertificateWatch : IDisposable
 
     // The last warning about each certificate, by the certificate's thumbprint. A renewed certificate has another thumbprint, and so gets its own warnings.
     private Dictionary<string, CertificateStage> _told = [];
+    private List<string> _toldOfCrls = [];
 
     /// <summary>Checks the certificates immediately, and then regularly.</summary>
     public CertificateWatch(IReadOnlyList<UsedCertificate> used, ILogger logger, TimeProvider time)
@@ -26,14 +27,15 @@ public sealed class CertificateWatch : IDisposable
         _timer = time.CreateTimer(static self => ((CertificateWatch)self!).Check(), this, Interval, Interval);
     }
 
-    /// <summary>A sentence that names the certificates that expire soon or have expired, without a full stop; null if there are none.</summary>
+    /// <summary>A sentence that names the certificates and CRLs that expire soon or have expired, without a full stop; null if there are none.</summary>
     public string? Notice
     {
         get
         {
             var now = _time.GetUtcNow();
             var ends = Find(now).Where(found => found.Stage != CertificateStage.Good)
-                .Select(found => $"{NameOf(found.Setting, found.Certificate)} {CertificateFitness.DescribeEnd(found.Certificate, now)}").ToList();
+                .Select(found => $"{NameOf(found.Setting, found.Certificate)} {CertificateFitness.DescribeEnd(found.Certificate, now)}")
+                .Concat(FindCrlProblems(now)).ToList();
             return ends.Count == 0 ? null : string.Join("; ", ends);
         }
     }
@@ -69,8 +71,18 @@ public sealed class CertificateWatch : IDisposable
             }
 
             _told = stages;
+            var problems = FindCrlProblems(now).ToList();
+            foreach (var problem in problems.Except(_toldOfCrls))
+            {
+                TlsLog.CrlProblem(_logger, problem);
+            }
+
+            _toldOfCrls = problems;
         }
     }
+
+    private IEnumerable<string> FindCrlProblems(DateTimeOffset now) =>
+        _used.SelectMany(used => (used.Server?.Current.ClientTrust?.FindProblems(now) ?? []).Select(problem => $"{used.Setting}: {problem}"));
 
     private static string NameOf(string setting, X509Certificate2 certificate) => $"{setting} ({CertificateNames.DnsNamesOf(certificate)[0]})";
 
@@ -97,4 +109,8 @@ public sealed class CertificateWatch : IDisposable
 /// <summary>Certificates in use, and the setting that names their files.</summary>
 /// <param name="Setting">The setting's path, for example <c>Tls:Certificate</c>.</param>
 /// <param name="Current">Returns the certificates that are in use at the time of the call.</param>
-public sealed record UsedCertificate(string Setting, CertificateUse Use, Func<IEnumerable<X509Certificate2>> Current);
+public sealed record UsedCertificate(string Setting, CertificateUse Use, Func<IEnumerable<X509Certificate2>> Current)
+{
+    /// <summary>The listener whose CRLs are in the same file; null for other files.</summary>
+    public ServerTls? Server { get; init; }
+}

@@ -51,9 +51,10 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
         bool VerifyClient(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
         {
             var isMissingAndMayBe = certificate is null && !settings.RequireClientCertificate;
-            return Remember(
-                isMissingAndMayBe || (certificate is not null && settings.ClientAuthorities is not null && errors == SslPolicyErrors.None), certificate, chain,
-                errors, null);
+            var isVerified = certificate is not null && settings.ClientAuthorities is not null && errors == SslPolicyErrors.None;
+            return isVerified && settings.ClientTrust is { } trust
+                ? Admit(trust, chain!)
+                : Remember(isMissingAndMayBe || isVerified, certificate, chain, errors, null);
         }
     }
 
@@ -65,6 +66,14 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
             (_, certificate, chain,
                 errors) => Remember(certificate is not null && errors == SslPolicyErrors.None, certificate, chain, errors, settings.TargetHost));
         return HandshakeAsync(connection.Channel, (ssl, token) => ssl.AuthenticateAsClientAsync(options, token), cancellationToken);
+    }
+
+    private bool Admit(ClientTrust trust, X509Chain chain)
+    {
+        var refusal = trust.Admit(connection, ClientTrust.CopyOf(chain), time.GetUtcNow());
+        connection.ConnectionClosed.Register(() => trust.Forget(connection));
+        (_wasRejected, Problem) = (refusal is not null, refusal ?? "");
+        return refusal is null;
     }
 
     private bool Remember(bool isAccepted, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors, string? host)

@@ -3,6 +3,8 @@ namespace MailProxy.Transport.Tls;
 /// <summary>Reads certificates and keys from PEM files. Every error is a <see cref="CertificateFileException"/> that says what to do.</summary>
 public static class PemFiles
 {
+    internal const string CrlStart = "-----BEGIN X509 CRL";
+
     /// <summary>
     /// Returns the first certificate of a file with its private key, as a <see cref="ChainedCertificate"/>. The key must be PKCS#8, PKCS#1 or SEC1, and not
     /// encrypted.
@@ -39,13 +41,30 @@ public static class PemFiles
             : throw new CertificateFileException($"'{path}' holds no private key; {advice}");
     }
 
-    /// <summary>Returns all certificates of a file. The file must have at least one certificate.</summary>
+    /// <summary>Returns the CAs of a file. The file must have at least one certificate, and no CRL, because the caller would not apply it.</summary>
     public static X509Certificate2Collection LoadCertificates(string path)
+    {
+        var text = Read(path);
+        return CrlProblem(text, path) is { } problem ? throw new CertificateFileException(problem) : CertificatesIn(text, path);
+    }
+
+    /// <summary>Returns all certificates of a file, and skips its other blocks. The file must have at least one certificate.</summary>
+    public static X509Certificate2Collection LoadChain(string path) => CertificatesIn(Read(path), path);
+
+    /// <summary>For a file of CAs that another library reads. Returns a sentence if the file has a CRL, and null if it has none or cannot be read.</summary>
+    public static string? FindCrl(string path)
+    {
+        string? problem = null;
+        _ = FindProblem(() => problem = CrlProblem(Read(path), path));
+        return problem;
+    }
+
+    internal static X509Certificate2Collection CertificatesIn(string text, string path)
     {
         var certificates = new X509Certificate2Collection();
         try
         {
-            certificates.ImportFromPem(Read(path));
+            certificates.ImportFromPem(text);
         }
         catch (CryptographicException exception)
         {
@@ -57,7 +76,7 @@ public static class PemFiles
             : throw new CertificateFileException($"'{path}' holds no certificate; it must have a block -----BEGIN CERTIFICATE-----.");
     }
 
-    /// <summary>Returns a sentence that says why a file's certificates cannot be read, or null if they can be read.</summary>
+    /// <summary>Returns a sentence that says why <see cref="LoadCertificates"/> refuses a file, or null if it does not.</summary>
     public static string? FindProblem(string path) => FindProblem(() => LoadCertificates(path).ToList().ForEach(certificate => certificate.Dispose()));
 
     /// <summary>Returns a sentence that says why files cannot be loaded, or null if they can be loaded.</summary>
@@ -77,7 +96,7 @@ public static class PemFiles
     /// <summary>Returns all certificates of a <c>fullchain.pem</c> except the first, or null if there are no others.</summary>
     public static X509Certificate2Collection? LoadIntermediates(string path)
     {
-        var all = LoadCertificates(path);
+        var all = LoadChain(path);
         all[0].Dispose();
         all.RemoveAt(0);
         return all.Count == 0 ? null : all;
@@ -112,10 +131,15 @@ public static class PemFiles
         }
     }
 
+    private static string? CrlProblem(string text, string path) => text.Contains(CrlStart, StringComparison.Ordinal)
+        ? $"'{path}' has a CRL, which would not be applied: only a proxy's Tls:ClientAuthorities and Admin:ClientAuthorities take CRLs."
+            + " Name a file without the CRL. To shut out a revoked certificate here, replace its CA."
+        : null;
+
     // Detects the most common mistakes: a key and a certificate from different renewals, and a chain in the wrong order.
     private static string ExplainMismatch(string certificatePath, string keyPath, string key)
     {
-        var all = LoadCertificates(certificatePath);
+        var all = LoadChain(certificatePath);
         for (var i = 1; i < all.Count; i++)
         {
             try

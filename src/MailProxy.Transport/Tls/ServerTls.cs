@@ -1,3 +1,6 @@
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
+
 namespace MailProxy.Transport.Tls;
 
 /// <summary>
@@ -35,6 +38,46 @@ public sealed class ServerTls(TlsServerSettings settings, TimeProvider time)
     /// SslStream.
     /// </summary>
     public SslServerAuthenticationOptions OptionsFor(string? serverName) => ServerTlsContext.Of(Current).OptionsFor(serverName, time.GetUtcNow());
+
+    /// <summary>
+    /// Returns the options for a connection of Kestrel. They ask for a client certificate only if <see cref="TlsServerSettings.RequireClientCertificate"/> is set.
+    /// </summary>
+    public SslServerAuthenticationOptions OptionsFor(string? serverName, ConnectionContext connection)
+    {
+        var settings = Current;
+        var options = ServerTlsContext.Of(settings).OptionsFor(serverName, time.GetUtcNow());
+        if (settings is { RequireClientCertificate: true, ClientAuthorities: not null })
+        {
+            ServerTlsContext.AskForCertificate(
+                options, settings.ClientAuthorities, time.GetUtcNow(),
+                (_, _, chain, errors) => errors == SslPolicyErrors.None && Admit(connection, chain!) is null);
+        }
+
+        return options;
+    }
+
+    /// <summary>
+    /// Applies the CRLs to a connection of Kestrel. Returns why the client is refused. If it is not, the connection is aborted once its certificate is revoked.
+    /// </summary>
+    /// <param name="chain">The client's chain, which SslStream has verified.</param>
+    public string? Admit(ConnectionContext connection, X509Chain chain)
+    {
+        ArgumentNullException.ThrowIfNull(connection);
+        ArgumentNullException.ThrowIfNull(chain);
+        if (Current.ClientTrust is not { } trust)
+        {
+            return null;
+        }
+
+        connection.Features.GetRequiredFeature<IConnectionCompleteFeature>().OnCompleted(
+            _ =>
+            {
+                trust.Forget(connection);
+                return Task.CompletedTask;
+            },
+            connection);
+        return trust.Admit(connection, ClientTrust.CopyOf(chain), time.GetUtcNow());
+    }
 
     public void Replace(TlsServerSettings next) => _generation = new(next);
 

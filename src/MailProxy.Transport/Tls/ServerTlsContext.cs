@@ -47,17 +47,22 @@ internal sealed class ServerTlsContext
 
         options.ApplicationProtocols = _protocols;
         options.CertificateRevocationCheckMode = X509RevocationMode.NoCheck;
-
-        // A resumed session skips the check of the client's certificate. If a certificate is requested, every handshake must therefore be a full one.
-        options.AllowTlsResume = _settings.ClientAuthorities is null;
         if (_settings.ClientAuthorities is not null)
         {
-            options.ClientCertificateRequired = true;
-            options.CertificateChainPolicy = ChainPolicies.For(_settings.ClientAuthorities, now);
-            options.RemoteCertificateValidationCallback = verifyClient;
+            AskForCertificate(options, _settings.ClientAuthorities, now, verifyClient);
         }
 
         return options;
+    }
+
+    public static void AskForCertificate(
+        SslServerAuthenticationOptions options, X509Certificate2Collection authorities, DateTimeOffset now, RemoteCertificateValidationCallback verifyClient)
+    {
+        // A resumed session skips the check of the client's certificate. If a certificate is requested, every handshake must therefore be a full one.
+        options.AllowTlsResume = false;
+        options.ClientCertificateRequired = true;
+        options.CertificateChainPolicy = ChainPolicies.For(authorities, now);
+        options.RemoteCertificateValidationCallback = verifyClient;
     }
 
     [SuppressMessage("Security", "CA5398", Justification = "The operator chooses among the versions that are safe.")]

@@ -2,7 +2,8 @@ namespace MailProxy.Transport.Tls;
 
 /// <summary>
 /// A <see cref="ServerTls"/> that reads its files again when they change: certificates, keys, CAs and ticket keys. If one file is invalid, all previous
-/// settings stay in use. An expired certificate is accepted when the process starts. A reload never replaces a valid certificate by an expired one.
+/// settings stay in use, but new CRLs apply. An expired certificate is accepted when the process starts. A reload never replaces a valid certificate by an
+/// expired one.
 /// </summary>
 public sealed class ServerTlsFiles : IDisposable
 {
@@ -18,6 +19,7 @@ public sealed class ServerTlsFiles : IDisposable
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly TicketKeys _tickets;
+    private readonly ClientTrust _clients;
     private readonly ITimer _timer;
     private readonly CertificateFolder _folder = new();
     private ServerCertificate? _provided;
@@ -41,7 +43,9 @@ public sealed class ServerTlsFiles : IDisposable
         (_options, _provided, _logger, _time) = (options, provided, logger, time);
         // The digest is computed before the files are loaded. If a file changes while it is loaded, the next check then notices the change.
         _digest = TlsFileDigest.Of(options.Files);
-        var settings = SettingsOf(options.LoadNamed());
+        var authorities = options.LoadAuthorities();
+        _clients = new ClientTrust(authorities, logger);
+        var settings = SettingsOf(options.LoadNamed(), authorities);
         _tickets = options.TicketKeys is null ? TicketKeys.Generate(time) : TicketKeys.Load(options.TicketKeys, time);
         Tls = new ServerTls(settings with { TicketKeys = _tickets }, time);
         _refusal = FolderRefusal();
@@ -72,7 +76,9 @@ public sealed class ServerTlsFiles : IDisposable
             {
                 _options = next;
                 var digest = TlsFileDigest.Of(next.Files);
-                Apply(isNew: true);
+                var authorities = next.LoadAuthorities();
+                Apply(authorities, isNew: true);
+                _clients.Use(authorities, _time.GetUtcNow());
                 (_digest, _usableFrom) = (digest, _folder.UsableFrom);
             }
             catch
@@ -121,20 +127,30 @@ public sealed class ServerTlsFiles : IDisposable
             var isNew = digest != _digest || _usableFrom <= _time.GetUtcNow();
             if (_isDisposed || (!isNew && !isForced))
             {
+                // CRLs and certificates also expire.
+                _clients.EndRefused(_time.GetUtcNow());
                 return;
             }
 
             _digest = digest;
-            var refusal = TlsReload.Try(() => Apply(isNew), null, _logger, out var usableFrom);
+            var refusal = TlsReload.Try(() => Follow(isNew), null, _logger, out var usableFrom);
             (_refusal, _usableFrom) = refusal is null ? (_refusal, _folder.UsableFrom) : (refusal, usableFrom);
         }
     }
 
-    private void Apply(bool isNew)
+    private void Follow(bool isNew)
+    {
+        // Before the other files, so that a mistake in them cannot hold up a revocation.
+        var authorities = _options.LoadAuthorities();
+        _clients.Use(authorities, _time.GetUtcNow());
+        Apply(authorities, isNew);
+    }
+
+    private void Apply(AuthorityFile? authorities, bool isNew)
     {
         var named = _options.LoadNamed();
         RequireNoWorse(named);
-        var settings = SettingsOf(named);
+        var settings = SettingsOf(named, authorities);
         if (_options.TicketKeys is not null)
         {
             _tickets.Reload(_options.TicketKeys);
@@ -159,7 +175,7 @@ public sealed class ServerTlsFiles : IDisposable
         }
     }
 
-    private TlsServerSettings SettingsOf(IReadOnlyList<ServerCertificate> named)
+    private TlsServerSettings SettingsOf(IReadOnlyList<ServerCertificate> named, AuthorityFile? authorities)
     {
         List<ServerCertificate> all = [.. named, .. _folder.Load(_options.Folder, _time.GetUtcNow())];
         if (_provided is not null)
@@ -167,7 +183,7 @@ public sealed class ServerTlsFiles : IDisposable
             all.Insert(_options.Certificate is null ? 0 : named.Count, _provided);
         }
 
-        return _options.SettingsOf(all, []) with { Staples = _options.OcspStapling ? Staples : null, Provided = _provided };
+        return _options.SettingsOf(all, [], authorities, _clients) with { Staples = _options.OcspStapling ? Staples : null, Provided = _provided };
     }
 
     private string? FolderRefusal()

@@ -18,6 +18,12 @@ internal static partial class TlsLog
     [LoggerMessage(LogLevel.Error, "A certificate in Tls:Folder is not used: {Reason}")]
     public static partial void Skipped(ILogger logger, string reason);
 
+    [LoggerMessage(LogLevel.Information, "The connection of {Client} is closed: {Reason}")]
+    public static partial void ClientEnded(ILogger logger, EndPoint? client, string reason);
+
+    [LoggerMessage(LogLevel.Warning, "A CRL needs care in {Problem}")]
+    public static partial void CrlProblem(ILogger logger, string problem);
+
     [LoggerMessage("The certificate of {Certificate} {End}")]
     public static partial void Ends(ILogger logger, LogLevel level, string certificate, string end);
 

@@ -1,10 +1,19 @@
 using System.ComponentModel.DataAnnotations;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Transport.Tls;
 
 /// <summary>The TLS settings of a listener, as they are in the configuration.</summary>
 public sealed class TlsOptions
 {
+    public TlsOptions()
+        : this(takesCrls: true)
+    {
+    }
+
+    /// <param name="takesCrls">False to refuse CRLs in <see cref="ClientAuthorities"/>, for a server that has listeners which would not apply them.</param>
+    public TlsOptions(bool takesCrls) => TakesCrls = takesCrls;
+
     /// <summary>PEM file with the certificate first, then the intermediates to send with it.</summary>
     public string? Certificate { get; set; }
 
@@ -45,10 +54,12 @@ public sealed class TlsOptions
     /// <summary>Ask the CA whether each certificate is revoked, and send the answer to clients (OCSP stapling). Stores refuse this setting.</summary>
     public bool OcspStapling { get; set; }
 
-    /// <summary>PEM file with the CAs that sign client certificates. Not set: clients are not asked for a certificate.</summary>
+    /// <summary>
+    /// PEM file with the CAs that sign client certificates. At a proxy, it may also have their CRLs. Not set: clients are not asked for a certificate.
+    /// </summary>
     public string? ClientAuthorities { get; set; }
 
-    /// <summary>Refuse clients without a valid certificate. Needs ClientAuthorities.</summary>
+    /// <summary>Refuse clients without a valid certificate, also at the HTTPS listener. Needs ClientAuthorities.</summary>
     public bool RequireClientCertificate { get; set; }
 
     /// <summary>
@@ -69,8 +80,19 @@ public sealed class TlsOptions
         return folder.Problems;
     }
 
+    /// <summary>Returns one sentence for each CRL in <see cref="ClientAuthorities"/> that is missing, cannot be used, or expires soon.</summary>
+    public IReadOnlyList<string> FindCrlProblems(DateTimeOffset now)
+    {
+        // Validate reports a file that cannot be read.
+        AuthorityFile? file = null;
+        _ = PemFiles.FindProblem(() => file = LoadAuthorities());
+        return [.. file?.FindProblems(now).Select(problem => $"in '{ClientAuthorities}', {problem}.") ?? []];
+    }
+
     /// <summary>Returns true if <see cref="Ciphers"/> leaves no cipher of TLS 1.2 for HTTPS and for the portable transport, which have no DHE.</summary>
     public bool HasOnlyDheCiphers() => Policy.HasOnlyDhe;
+
+    internal bool TakesCrls { get; }
 
     internal IEnumerable<string> Files => Named.Concat(CertificateFolder.List(Folder)).SelectMany(files => new[] { files.Certificate, files.Key })
         .Concat([ClientAuthorities, TicketKeys]).OfType<string>();
@@ -103,16 +125,9 @@ public sealed class TlsOptions
             errors.Add($"{path}:ClientAuthorities: client certificates are required, so name the PEM file of the CAs that sign them.");
         }
 
-        if (ClientAuthorities is not null)
+        if (PemFiles.FindProblem(() => LoadAuthorities()) is { } problem)
         {
-            try
-            {
-                PemFiles.LoadCertificates(ClientAuthorities);
-            }
-            catch (CertificateFileException exception)
-            {
-                errors.Add($"{path}:ClientAuthorities: {exception.Message}");
-            }
+            errors.Add($"{path}:ClientAuthorities: {problem}");
         }
 
         if (TicketKeys is not null)
@@ -132,25 +147,33 @@ public sealed class TlsOptions
 
     /// <summary>Reads the files. Throws <see cref="CertificateFileException"/> if a file is invalid.</summary>
     /// <param name="applicationProtocols">The application protocols (ALPN), for example <c>imap</c>.</param>
-    public TlsServerSettings Load(IReadOnlyList<string> applicationProtocols) =>
-        SettingsOf([.. LoadNamed(), .. new CertificateFolder().Load(Folder, DateTimeOffset.UtcNow)], applicationProtocols);
+    public TlsServerSettings Load(IReadOnlyList<string> applicationProtocols)
+    {
+        var authorities = LoadAuthorities();
+        List<ServerCertificate> certificates = [.. LoadNamed(), .. new CertificateFolder().Load(Folder, DateTimeOffset.UtcNow)];
+        return SettingsOf(certificates, applicationProtocols, authorities, new ClientTrust(authorities, NullLogger.Instance));
+    }
+
+    internal AuthorityFile? LoadAuthorities() => ClientAuthorities is null ? null : AuthorityFile.Load(ClientAuthorities, TakesCrls);
 
     /// <summary>
     /// Reads the certificates of the settings <see cref="Certificate"/> and <see cref="Additional"/>. Does not read <see cref="Folder"/>.
     /// </summary>
     internal IReadOnlyList<ServerCertificate> LoadNamed() => [.. Named.Select(ServerCertificate.Load)];
 
-    internal TlsServerSettings SettingsOf(IReadOnlyList<ServerCertificate> certificates, IReadOnlyList<string> applicationProtocols)
+    internal TlsServerSettings SettingsOf(
+        IReadOnlyList<ServerCertificate> certificates, IReadOnlyList<string> applicationProtocols, AuthorityFile? authorities, ClientTrust trust)
     {
         X509Certificate2Collection intermediates = [.. certificates.SelectMany(one => one.Intermediates ?? [])];
         return new TlsServerSettings(
             certificates.Count > 0 ? [.. certificates.Select(one => one.Certificate)] : throw new CertificateFileException("TLS is configured without a certificate."),
             applicationProtocols,
-            ClientAuthorities is null ? null : PemFiles.LoadCertificates(ClientAuthorities),
+            authorities?.Certificates,
             RequireClientCertificate,
             intermediates.Count == 0 ? null : intermediates)
         {
             Policy = Policy,
+            ClientTrust = TakesCrls && authorities is not null ? trust : null,
             Chains = certificates.DistinctBy(one => one.Certificate.Thumbprint).ToDictionary(one => one.Certificate.Thumbprint, one => one.Intermediates),
             Origins = certificates.DistinctBy(one => one.Certificate.Thumbprint).ToDictionary(one => one.Certificate.Thumbprint, one => one.Origin),
         };

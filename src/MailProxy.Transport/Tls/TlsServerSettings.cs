@@ -34,5 +34,8 @@ public sealed record TlsServerSettings(
     /// <summary>The one of <see cref="Certificates"/> that does not come from a file; null if all do.</summary>
     internal ServerCertificate? Provided { get; init; }
 
+    /// <summary>Has the last word on client certificates; null if the TLS library has.</summary>
+    internal ClientTrust? ClientTrust { get; init; }
+
     public X509Certificate2Collection? IntermediatesOf(X509Certificate2 certificate) => Chains.GetValueOrDefault(certificate.Thumbprint, Intermediates);
 }

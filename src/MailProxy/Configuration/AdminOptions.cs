@@ -84,8 +84,8 @@ public sealed class AdminOptions
     public string? Key { get; set; }
 
     /// <summary>
-    /// PEM file with the CAs that sign operators' certificates. Use a CA that signs nothing else, because everybody with a certificate from this CA is an
-    /// operator. Not set: operators need no certificate.
+    /// PEM file with the CAs that sign operators' certificates, and optionally their CRLs. Use a CA that signs nothing else, because everybody with a
+    /// certificate from this CA is an operator. Not set: operators need no certificate.
     /// </summary>
     public string? ClientAuthorities { get; set; }
 

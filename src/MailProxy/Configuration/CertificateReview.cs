@@ -7,10 +7,18 @@ namespace MailProxy.Configuration;
 /// </summary>
 internal static class CertificateReview
 {
-    /// <summary>Returns a sentence for each certificate that is refused or expires soon.</summary>
+    /// <summary>Returns a sentence for each certificate or CRL that is refused or expires soon.</summary>
     /// <param name="config">A section, or the whole configuration.</param>
     public static IEnumerable<string> Find(object config, DateTimeOffset now)
     {
+        foreach (var (setting, _, file) in Named(config, "").Where(named => named.Setting.EndsWith(nameof(TlsOptions.ClientAuthorities), StringComparison.Ordinal)))
+        {
+            foreach (var problem in new TlsOptions { ClientAuthorities = file }.FindCrlProblems(now))
+            {
+                yield return $"{setting}: {problem}";
+            }
+        }
+
         foreach (var (setting, use, file) in Named(config, ""))
         {
             var all = Read(file);
@@ -36,7 +44,14 @@ internal static class CertificateReview
     public static bool IsValidFor(string file, string host) => Read(file) is [var first, ..] && first.MatchesHostname(host);
 
     /// <summary>Searches a section and its subsections for settings that name a certificate file.</summary>
-    internal static IEnumerable<(string Setting, CertificateUse Use, string File)> Named(object section, string prefix)
+    internal static IEnumerable<(string Setting, CertificateUse Use, string File)> Named(object section, string prefix) =>
+        from text in Texts(section, prefix)
+        let use = UseOf(text.Name)
+        where use is not null
+        select (text.Setting, use.Value, text.Value);
+
+    /// <summary>Returns the settings of a section and its subsections whose value is a text that is not empty.</summary>
+    internal static IEnumerable<(string Setting, string Name, string Value)> Texts(object section, string prefix)
     {
         foreach (var property in section.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(property => property.GetIndexParameters().Length == 0))
@@ -44,14 +59,14 @@ internal static class CertificateReview
             var path = prefix + property.Name;
             if (property.PropertyType == typeof(string))
             {
-                if (UseOf(property.Name) is { } use && property.GetValue(section) is string { Length: > 0 } file)
+                if (property.GetValue(section) is string { Length: > 0 } value)
                 {
-                    yield return (path, use, file);
+                    yield return (path, property.Name, value);
                 }
             }
             else if (SettingNames.IsSection(property.PropertyType) && property.GetValue(section) is { } below)
             {
-                foreach (var named in Named(below, path + ":"))
+                foreach (var named in Texts(below, path + ":"))
                 {
                     yield return named;
                 }
@@ -59,7 +74,7 @@ internal static class CertificateReview
             else if (property.PropertyType.IsGenericType && property.GetValue(section) is IList list)
             {
                 foreach (var named in list.Cast<object>()
-                    .SelectMany((element, index) => SettingNames.IsSection(element.GetType()) ? Named(element, $"{path}:{index}:") : []))
+                    .SelectMany((element, index) => SettingNames.IsSection(element.GetType()) ? Texts(element, $"{path}:{index}:") : []))
                 {
                     yield return named;
                 }
@@ -79,7 +94,7 @@ internal static class CertificateReview
     {
         try
         {
-            return [.. PemFiles.LoadCertificates(file)];
+            return [.. PemFiles.LoadChain(file)];
         }
         catch (CertificateFileException)
         {

@@ -214,6 +214,7 @@ public sealed class ProxyConfig : INodeConfig
         }
 
         errors.AddRange(Admin.Validate(nameof(Admin)));
+        errors.AddRange(UnusedCrls.Find(this, Consul).Except(errors).ToList());
         errors.AddRange(Drain.Validate(nameof(Drain)));
         errors.AddRange(Telemetry.Validate(nameof(Telemetry)));
         errors.AddRange(AccessLog.Validate(nameof(AccessLog)));

@@ -35,7 +35,7 @@ public sealed class StoreConfig : INodeConfig
     /// Certificate of this store, and the CAs of the proxies' certificates. Needed if a listener uses TLS. A node that started without a certificate must be
     /// restarted to use one.
     /// </summary>
-    public TlsOptions Tls { get; set; } = new();
+    public TlsOptions Tls { get; set; } = new(takesCrls: false);
 
     /// <summary>How the store recognises proxies: by certificate, by token or by a master account. A proxy can log in as any user.</summary>
     [Required, RestartOnly]
@@ -142,6 +142,7 @@ public sealed class StoreConfig : INodeConfig
         errors.AddRange(Moves.Validate(nameof(Moves)));
         errors.AddRange(Metrics.Validate(nameof(Metrics)));
         errors.AddRange(Consul.Validate(nameof(Consul)));
+        errors.AddRange(UnusedCrls.Find(this, Consul).Except(errors).ToList());
         return errors;
     }
 }

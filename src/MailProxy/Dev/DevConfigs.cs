@@ -75,7 +75,7 @@ internal sealed class DevConfigs(DevSettings settings, DevFiles files)
             StoreListener(StoreProtocol.Http, number, 80),
             StoreListener(StoreProtocol.Sieve, number, 90),
         ],
-        Tls = new TlsOptions
+        Tls = new TlsOptions(takesCrls: false)
         {
             Certificate = files.Server.Certificate,
             Key = files.Server.Key,

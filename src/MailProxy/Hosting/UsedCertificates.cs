@@ -13,7 +13,8 @@ internal static class UsedCertificates
         new("Stores:Tls:ClientCertificate", CertificateUse.Client, () => identity.ClientCertificate is { } own ? [own] : []),
         new("Stores:Tls:Authorities", CertificateUse.Authority, () => identity.Authorities ?? []),
         new("Stores:Access:Authorities", CertificateUse.Authority, () => [.. identity.Own.Values.SelectMany(own => own.Authorities ?? [])]),
-        new("Admin:Certificate", CertificateUse.Server, () => access?.Certificates ?? []),
+        new("Admin:Certificate", CertificateUse.Server, () => access?.Server?.Current.Certificates ?? []),
+        new("Admin:ClientAuthorities", CertificateUse.Authority, () => access?.Server?.Current.ClientAuthorities ?? []) { Server = access?.Server },
     ];
 
     /// <summary>
@@ -26,14 +27,14 @@ internal static class UsedCertificates
     private static IEnumerable<UsedCertificate> OfServer(ServerTlsFiles? tls) => tls is null ? [] :
     [
         new("Tls:Certificate", CertificateUse.Server, () => tls.Tls.Current.Certificates),
-        new("Tls:ClientAuthorities", CertificateUse.Authority, () => tls.Tls.Current.ClientAuthorities ?? []),
+        new("Tls:ClientAuthorities", CertificateUse.Authority, () => tls.Tls.Current.ClientAuthorities ?? []) { Server = tls.Tls },
     ];
 
     private static X509Certificate2Collection Read(string file)
     {
         try
         {
-            return file.Length == 0 ? [] : PemFiles.LoadCertificates(file);
+            return file.Length == 0 ? [] : PemFiles.LoadChain(file);
         }
         catch (CertificateFileException)
         {

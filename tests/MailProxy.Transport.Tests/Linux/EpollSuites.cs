@@ -33,3 +33,5 @@ public sealed class EpollRecordFloodTests() : RecordFloodSuite(LinuxTransports.C
 public sealed class EpollLastOctetsTests() : LastOctetsSuite(LinuxTransports.CreateEpoll);
 
 public sealed class EpollLateResetTests() : LateResetSuite(mayRing: false);
+
+public sealed class EpollCrlTests() : CrlSuite(LinuxTransports.CreateEpoll);

@@ -1,3 +1,5 @@
 namespace MailProxy.Transport.Tests.Linux;
 
 public sealed class LinuxFamilyTests() : FamilySuite(LinuxTransports.Create);
+
+public sealed class LinuxCrlTests() : CrlSuite(LinuxTransports.Create);

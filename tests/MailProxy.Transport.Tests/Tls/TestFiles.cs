@@ -11,6 +11,8 @@ internal sealed class TestFiles : IDisposable
 
     public TempDirectory Directory => _directory;
 
+    public System.Security.Cryptography.X509Certificates.X509Certificate2 Root => _issuer.Root;
+
     /// <summary>Writes or replaces <c>NAME.pem</c> and <c>NAME.key</c> for <c>NAME.example.org</c>. Returns options for them.</summary>
     public TlsOptions Options(string name)
     {

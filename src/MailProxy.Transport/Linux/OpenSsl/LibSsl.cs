@@ -126,6 +126,7 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Name)] public static partial nint SSL_get_servername(nint session, int type);
     [LibraryImport(Name)] public static partial void SSL_get0_alpn_selected(nint session, byte** name, uint* length);
     [LibraryImport(Name)] public static partial SafeX509 SSL_get1_peer_certificate(nint session);
+    [LibraryImport(Name)] public static partial nint SSL_get0_verified_chain(nint session);
     [LibraryImport(Name)] public static partial nint SSL_get_certificate(nint session);
     [LibraryImport(Name)]
     public static partial int SSL_export_keying_material(

@@ -8,6 +8,7 @@ internal sealed class LinuxTls(LinuxConnection connection, TimeProvider time) : 
     private nint _cipher;
     private bool _isServer;
     private SafeX509? _peer;
+    private ClientTrust? _trust;
 
     public bool IsEncrypted { get; private set; }
 
@@ -58,6 +59,7 @@ internal sealed class LinuxTls(LinuxConnection connection, TimeProvider time) : 
     public ValueTask<TlsOutcome> BecomeServerAsync(TlsServerSettings settings, CancellationToken cancellationToken)
     {
         var context = OpenSslServerContext.Of(settings, time);
+        _trust = settings.ClientTrust;
         return HandshakeAsync(
             socket => context.NewSession(socket, time.GetUtcNow()),
             session => ReadResult(session, isServer: true),
@@ -78,7 +80,11 @@ internal sealed class LinuxTls(LinuxConnection connection, TimeProvider time) : 
         return outcome;
     }
 
-    public void Dispose() => _peer?.Dispose();
+    public void Dispose()
+    {
+        _trust?.Forget(connection);
+        _peer?.Dispose();
+    }
 
     private async ValueTask<TlsOutcome> HandshakeAsync(
         Func<LinuxSocket, OpenSslSession> create, Action<OpenSslSession> readResult, string? host, CancellationToken cancellationToken)
@@ -115,10 +121,23 @@ internal sealed class LinuxTls(LinuxConnection connection, TimeProvider time) : 
             Problem = fault.Describe(host);
         }
 
-        return outcome;
+        return outcome == TlsOutcome.Done && !IsEncrypted ? TlsOutcome.CertificateRejected : outcome;
+    }
+
+    private string? Admit(ClientTrust trust, nint session)
+    {
+        try
+        {
+            return OpenSslSessionInfo.VerifiedChainOf(session) is [_, ..] chain ? trust.Admit(connection, chain, time.GetUtcNow()) : CertificateRefusal.Unreadable;
+        }
+        catch (CryptographicException)
+        {
+            return CertificateRefusal.Unreadable;
+        }
     }
 
     // Runs on the connection's thread at the end of the handshake. After the handshake no other thread may use the session.
+    // IsEncrypted stays false if the client is refused.
     private void ReadResult(OpenSslSession session, bool isServer)
     {
         var handle = session.Handle;
@@ -130,6 +149,12 @@ internal sealed class LinuxTls(LinuxConnection connection, TimeProvider time) : 
         if (peer.IsInvalid)
         {
             peer.Dispose();
+        }
+        else if (_trust is not null && Admit(_trust, handle) is { } refusal)
+        {
+            peer.Dispose();
+            Problem = refusal;
+            return;
         }
         else
         {

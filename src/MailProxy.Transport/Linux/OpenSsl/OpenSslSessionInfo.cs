@@ -47,6 +47,14 @@ internal static unsafe class OpenSslSessionInfo
     /// </summary>
     public static string NameOfCipher(nint cipher) => cipher == 0 ? "" : Marshal.PtrToStringUTF8(SSL_CIPHER_standard_name(cipher)) ?? "";
 
+    /// <summary>Returns copies of the peer's certificate and of its CAs, up to the root. The list is empty if the peer has shown none.</summary>
+    /// <exception cref="CryptographicException">.NET cannot read a certificate.</exception>
+    public static X509Certificate2[] VerifiedChainOf(nint session)
+    {
+        var chain = SSL_get0_verified_chain(session);
+        return [.. Enumerable.Range(0, Math.Max(LibCrypto.OPENSSL_sk_num(chain), 0)).Select(i => SafeX509.Copy(LibCrypto.OPENSSL_sk_value(chain, i)))];
+    }
+
     public static string? ServerNameOf(nint session) => Marshal.PtrToStringUTF8(SSL_get_servername(session, TLSEXT_NAMETYPE_host_name));
 
     public static string? ApplicationProtocolOf(nint session)

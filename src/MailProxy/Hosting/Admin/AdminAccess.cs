@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Connections;
 
 namespace MailProxy.Hosting.Admin;
 
@@ -12,6 +13,7 @@ internal sealed class AdminAccess : IDisposable
     private readonly FollowedFile<OperatorsFile>? _operators;
     private readonly ServerTlsFiles? _tls;
     private readonly NodeTrust _nodes;
+    private readonly ILogger _logger;
 
     /// <exception cref="CertificateFileException">A file cannot be used.</exception>
     public AdminAccess(AdminOptions options, ILogger logger, TimeProvider time)
@@ -21,6 +23,7 @@ internal sealed class AdminAccess : IDisposable
         _operators = options.OperatorsFile.Length == 0 ? null : new FollowedFile<OperatorsFile>(options.OperatorsFile, OperatorsFile.Load, logger, time);
         _tls = options.ToTls() is { } tls ? new ServerTlsFiles(tls, logger, time) : null;
         _nodes = new(logger, time);
+        _logger = logger;
         Use(options);
     }
 
@@ -33,12 +36,13 @@ internal sealed class AdminAccess : IDisposable
     public IReadOnlyList<NamedToken> Operators => _operators?.Current.Tokens ?? [];
 
     /// <summary>Gives the TLS options for each handshake; null if the admin API does not use TLS.</summary>
-    public Func<SslServerAuthenticationOptions>? Tls => _tls is null ? null : Handshake;
+    public Func<ConnectionContext, SslServerAuthenticationOptions>? Tls => _tls is null ? null : Handshake;
 
     /// <summary>The reason why a changed token or certificate file was rejected; null if no file was rejected.</summary>
     public string? Refusal => _token?.Refusal ?? _readToken?.Refusal ?? _operators?.Current.Problem ?? _tls?.Refusal ?? _nodes.Refusal;
 
-    public IEnumerable<X509Certificate2> Certificates => _tls?.Tls.Current.Certificates ?? [];
+    /// <summary>Null if the admin API does not use TLS.</summary>
+    public ServerTls? Server => _tls?.Tls;
 
     /// <summary>Applies the settings that need no restart.</summary>
     /// <exception cref="CertificateFileException">A file cannot be used.</exception>
@@ -65,7 +69,7 @@ internal sealed class AdminAccess : IDisposable
         _nodes.Dispose();
     }
 
-    private SslServerAuthenticationOptions Handshake()
+    private SslServerAuthenticationOptions Handshake(ConnectionContext connection)
     {
         var options = new SslServerAuthenticationOptions
         {
@@ -96,7 +100,32 @@ internal sealed class AdminAccess : IDisposable
             options.RemoteCertificateValidationCallback = (_, shown, _, errors) => shown is null || errors == SslPolicyErrors.None;
             options.ServerCertificateContext = _nodes.NamingAuthorities(options.ServerCertificateContext!, ofNodes!);
         }
+        else
+        {
+            options.RemoteCertificateValidationCallback =
+                (_, _, chain, errors) => errors == SslPolicyErrors.None && Admit(connection, chain!, ofOperators, ofNodes);
+        }
 
         return options;
+    }
+
+    private bool Admit(ConnectionContext connection, X509Chain chain, X509Certificate2Collection ofOperators, X509Certificate2Collection? ofNodes)
+    {
+        // The operators' CRLs say nothing about a CA that signs only nodes.
+        var root = chain.ChainElements[^1].Certificate;
+        if (Has(ofNodes) && !Has(ofOperators))
+        {
+            return true;
+        }
+
+        var refusal = _tls!.Tls.Admit(connection, chain);
+        if (refusal is not null)
+        {
+            _logger.LogWarning("Admin connection from {Client} refused: {Reason}", connection.RemoteEndPoint, refusal);
+        }
+
+        return refusal is null;
+
+        bool Has(X509Certificate2Collection? authorities) => authorities?.Any(one => one.GetPublicKeyString() == root.GetPublicKeyString()) == true;
     }
 }
