@@ -53,6 +53,8 @@ internal sealed class FixedOperations : IOperations
 
     public MailRequest? LastSearch { get; private set; }
 
+    public AdminRole RoleOf(ClaimsPrincipal who) => who.IsInRole(nameof(AdminRole.Operator)) ? AdminRole.Operator : AdminRole.Reader;
+
     public async Task<Answer> RunAsync(Request request, ClaimsPrincipal who, Action<Answer> report, CancellationToken cancellationToken)
     {
         await Task.Yield();

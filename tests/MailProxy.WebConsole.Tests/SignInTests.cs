@@ -32,6 +32,22 @@ public sealed class SignInTests(ConsoleBrowser browser) : IClassFixture<ConsoleB
     }
 
     [Fact]
+    public async Task A_sign_out_turns_the_other_tabs_into_the_sign_in_page()
+    {
+        var server = await StartAsync();
+        await using var page = await browser.OpenAsync(server, $"http://{server.EndPoint}");
+        await page.Page.GotoAsync("/console/stores");
+        await SignInAsync(page, Token);
+        await page.Page.Locator("main[aria-busy=false]").WaitForAsync();
+        var other = await page.Page.RunAndWaitForPopupAsync(() => page.Page.EvaluateAsync("void window.open('console/locks')"));
+        await other.Locator("main[aria-busy=false]").WaitForAsync();
+
+        await page.Page.GetByText("Sign out").ClickAsync();
+
+        await Assertions.Expect(other.GetByLabel("Token")).ToBeVisibleAsync();
+    }
+
+    [Fact]
     public async Task The_console_works_below_a_path_of_the_documented_nginx_with_an_operators_own_token()
     {
         Assert.SkipWhen(Programs.Find("nginx") is null, "nginx is not installed");

@@ -4,7 +4,10 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace MailProxy.Http.Admin;
 
-/// <summary>If an admin token is configured, refuses requests without it. Client certificates were already checked in the TLS handshake.</summary>
+/// <summary>
+/// If an admin token is configured, refuses requests without it, and aborts a running request when its token or sign-in has ended. TLS does the same for client
+/// certificates.
+/// </summary>
 /// <param name="readToken">Returns the token for read-only access; null if there is none.</param>
 /// <param name="isOpen">True if programs on this machine need no token, except for paths under <c>/v1/</c>.</param>
 /// <param name="console">Signs people in to the web console; null if the node has no console.</param>
@@ -15,6 +18,8 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
 
     public Func<X509Certificate2, AdminRole?>? RoleOfNode { get; init; }
 
+    private TimeProvider Time => console?.Time ?? TimeProvider.System;
+
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         if (console is not null && ConsoleSignIn.IsConsole(context))
@@ -23,9 +28,12 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
             return;
         }
 
-        var named = NamedTokenOf(context);
-        var byToken = named?.Role ?? RoleOf(context);
-        if ((byToken ?? NodeRoleOf(context)) is not { } role)
+        var header = HeaderOf(context);
+        var byToken = RoleOfToken(header);
+        var withoutToken = byToken is null ? RoleWithoutToken(context) : null;
+        var node = byToken is null ? NodeOf(context) : null;
+        AdminRole? PresentRole() => byToken is null ? withoutToken ?? NodeRoleOf(node) : RoleOfToken(header);
+        if (PresentRole() is not { } role)
         {
             logger.LogWarning(
                 "Admin request {Method} {Path} from {Client} refused: no token, or a wrong one", context.Request.Method, context.Request.Path.Value,
@@ -44,25 +52,32 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
             return;
         }
 
-        context.SetRole(role, named?.Name);
+        context.SetRole(role, NamedTokenOf(header)?.Name);
+        await using var watch = AccessWatch.Start(role, PresentRole, context.Abort, Time);
         await next(context);
     }
 
     private async Task InvokeConsoleAsync(HttpContext context, RequestDelegate next)
     {
-        var person = NamedTokenOf(context) is { } named ? console!.PersonOf(context, named)
-            : RoleOf(context) is { } role ? ConsoleSignIn.PersonWithoutCookie(context, role)
-            : console!.PersonOf(context);
-        if (person is not null)
+        if (ConsoleSignIn.IsPublic(context))
         {
-            context.User = person;
+            await next(context);
+            return;
         }
-        else if (!ConsoleSignIn.IsPublic(context))
+
+        var header = HeaderOf(context);
+        var person = NamedTokenOf(header) is { } named ? console!.PersonOf(context, named)
+            : Array.Find([token(), readToken()], one => IsRight(one, header)) is { } shared ? console!.PersonOf(context, shared)
+            : RoleWithoutToken(context) is { } given ? ConsoleSignIn.PersonWithoutToken(context, given)
+            : console!.PersonOf(context);
+        if (person is null || console!.RoleOf(person) is not { } role)
         {
             context.Response.Redirect(ConsoleSignIn.PageFor(context));
             return;
         }
 
+        context.User = person;
+        await using var watch = AccessWatch.Start(role, () => console.RoleOf(person), context.Abort, Time);
         await next(context);
     }
 
@@ -93,28 +108,27 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
         && (host == "localhost" || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address)));
 
     // Commands below /api run with this node's own rights, so no other node may start them.
-    private AdminRole? NodeRoleOf(HttpContext context)
+    private static X509Certificate2? NodeOf(HttpContext context)
     {
         var isOfNode = context.Request.Path.StartsWithSegments("/v1", StringComparison.Ordinal) && !IsFromForeignPage(context);
-        return isOfNode && context.Connection.ClientCertificate is { } verified ? RoleOfNode?.Invoke(verified) : null;
+        return isOfNode ? context.Connection.ClientCertificate : null;
     }
 
-    private NamedToken? NamedTokenOf(HttpContext context)
-    {
-        var header = context.Request.Headers.Authorization.ToString();
-        return console?.Operators().FirstOrDefault(one => IsRight(one.Token, header));
-    }
+    private static string HeaderOf(HttpContext context) => context.Request.Headers.Authorization.ToString();
 
-    // Returns the client's role, or null if the client has no access.
-    private AdminRole? RoleOf(HttpContext context)
+    private AdminRole? NodeRoleOf(X509Certificate2? verified) => verified is null ? null : RoleOfNode?.Invoke(verified);
+
+    private NamedToken? NamedTokenOf(string header) => console?.Operators().FirstOrDefault(one => IsRight(one.Token, header));
+
+    private AdminRole? RoleOfToken(string header) =>
+        NamedTokenOf(header)?.Role ?? (IsRight(token(), header) ? AdminRole.Operator : IsRight(readToken(), header) ? AdminRole.Reader : null);
+
+    // Returns the role of a client that needs no token: it has an operator's certificate, or uses a development cluster.
+    private AdminRole? RoleWithoutToken(HttpContext context)
     {
-        var header = context.Request.Headers.Authorization.ToString();
-        var expected = token();
-        return IsRight(expected, header) || (expected is null && !IsFromForeignPage(context)) ? AdminRole.Operator
-            : IsRight(readToken(), header) ? AdminRole.Reader
-            : isOpen && !context.Request.Path.StartsWithSegments("/v1", StringComparison.Ordinal) && IsFromThisMachine(context) && !IsFromForeignPage(context)
-                ? AdminRole.Operator
-            : null;
+        var needsNone = token() is null
+            || (isOpen && !context.Request.Path.StartsWithSegments("/v1", StringComparison.Ordinal) && IsFromThisMachine(context));
+        return needsNone && !IsFromForeignPage(context) ? AdminRole.Operator : null;
     }
 
     private static Task AnswerAsync<T>(

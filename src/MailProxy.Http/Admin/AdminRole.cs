@@ -1,6 +1,6 @@
 namespace MailProxy.Http.Admin;
 
-/// <summary>What a client of the admin API may do.</summary>
+/// <summary>What a client of the admin API may do. A later member may do more.</summary>
 public enum AdminRole
 {
     /// <summary>Read-only access to everything.</summary>

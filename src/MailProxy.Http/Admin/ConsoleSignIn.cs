@@ -1,12 +1,14 @@
 using System.Buffers.Text;
 using System.Security.Claims;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Http.Admin;
 
 /// <summary>
 /// Signs people in to the web console. A browser cannot send the admin token with each request, so it gets a cookie instead. The cookie is signed with the
-/// token, so proxies can verify the cookie without storing it. Changing the token signs everybody out.
+/// token, so changing the token signs everybody out. It counts only at this node, and only until its sign-out (see <see cref="OpenSignIns"/>).
 /// </summary>
 /// <param name="token">Returns the token for read-write access; null if clients authenticate with TLS certificates instead.</param>
 /// <param name="readToken">Returns the read-only token; null if there is none.</param>
@@ -16,9 +18,13 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
 
     // The form is posted to its own path. At the path of the sign-in page, the request would match both the form's endpoint and the page's endpoint.
     private const string Form = Page + "/form";
+    private const string SignOut = "/console/sign-out";
     private const string Root = "/console";
     private const string CookieName = "mailproxy-console";
     private const string CookieClaim = "cookie";
+
+    // For a token in the request's header. The claim has a signed text like a cookie's, which is never sent.
+    private const string HeaderClaim = "header";
     private const string AddressClaim = "address";
     private const string OwnTokenClaim = "own-token";
     private const int MostNameLetters = 64;
@@ -28,6 +34,10 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
 
     /// <summary>Returns the operators' own tokens. They apply to the whole admin API.</summary>
     public Func<IReadOnlyList<NamedToken>> Operators { get; init; } = () => [];
+
+    public OpenSignIns Open { get; init; } = new(null, NullLogger.Instance);
+
+    public TimeProvider Time => time;
 
     /// <summary>Returns the way from a request's URL to the root, such as <c>../</c>. It holds below any path of a reverse proxy.</summary>
     public static string RootOf(HttpRequest request) =>
@@ -40,7 +50,8 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
 
     /// <summary>Returns the current role of a person who has a console page open, or null if the person's sign-in is no longer valid.</summary>
     public AdminRole? RoleOf(ClaimsPrincipal person) =>
-        person.FindFirst(CookieClaim) is { } cookie ? Read(cookie.Value)?.Role
+        person.FindFirst(CookieClaim) is { } cookie ? ReadOpen(cookie.Value)?.Role
+        : person.FindFirst(HeaderClaim) is { } header ? Read(header.Value)?.Role
         : Enum.TryParse<AdminRole>(person.FindFirst(ClaimTypes.Role)?.Value, out var role) ? role : null;
 
     /// <summary>True if the person has signed in with a token.</summary>
@@ -53,9 +64,9 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
         context.Request.Path == "/" || context.Request.Path.StartsWithSegments(Root, StringComparison.Ordinal)
         || context.Request.Path.StartsWithSegments("/_blazor", StringComparison.Ordinal);
 
-    /// <summary>True for requests that need no sign-in: the sign-in page and the console's assets.</summary>
+    /// <summary>True for requests that need no sign-in: the sign-in page, the sign-out and the console's assets.</summary>
     internal static bool IsPublic(HttpContext context) =>
-        context.Request.Path.StartsWithSegments(Page, StringComparison.Ordinal)
+        context.Request.Path.StartsWithSegments(Page, StringComparison.Ordinal) || context.Request.Path == SignOut
         || context.Request.Path.StartsWithSegments(Root + "/assets", StringComparison.Ordinal);
 
     internal static string PageFor(HttpContext context) =>
@@ -63,33 +74,44 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
 
     /// <summary>Returns the person who has signed in with this browser. Returns null if nobody has, or if the sign-in has ended.</summary>
     internal ClaimsPrincipal? PersonOf(HttpContext context) =>
-        context.Request.Cookies[CookieName] is { } cookie && Read(cookie) is var (role, name, isOwn)
-            ? Person(context, role, name, cookie, isOwn)
+        context.Request.Cookies[CookieName] is { } cookie && ReadOpen(cookie) is var (role, name, isOwn)
+            ? Person(context, role, name, new(CookieClaim, cookie), isOwn)
             : null;
 
-    /// <summary>For a request that has an operator's own token in its header. The cookie ends the page when the token is revoked.</summary>
+    /// <summary>For a request that has an operator's own token in its header.</summary>
     internal ClaimsPrincipal PersonOf(HttpContext context, NamedToken named) =>
-        Person(context, named.Role, named.Name, CookieFor(KeyOf(named), named.Name, time.GetUtcNow() + Lasts), hasOwnToken: true);
+        Person(context, named.Role, named.Name, ProofOf(KeyOf(named)), hasOwnToken: true);
 
-    /// <summary>Creates the principal for a request that needs no sign-in cookie. The name comes from the client certificate, if there is one.</summary>
-    internal static ClaimsPrincipal PersonWithoutCookie(HttpContext context, AdminRole role) =>
-        Person(context, role, context.Connection.ClientCertificate?.GetNameInfo(X509NameType.SimpleName, forIssuer: false) ?? "someone", cookie: null);
+    /// <summary>For a request that has a shared token in its header.</summary>
+    internal ClaimsPrincipal PersonOf(HttpContext context, AdminToken shared) =>
+        Person(context, shared == token() ? AdminRole.Operator : AdminRole.Reader, NameOf(context), ProofOf(shared));
+
+    /// <summary>For a request that needs no token.</summary>
+    internal static ClaimsPrincipal PersonWithoutToken(HttpContext context, AdminRole role) => Person(context, role, NameOf(context), proof: null);
+
+    private static string NameOf(HttpContext context) =>
+        context.Connection.ClientCertificate?.GetNameInfo(X509NameType.SimpleName, forIssuer: false) ?? "someone";
+
+    private Claim ProofOf(AdminToken key) => new(HeaderClaim, CookieFor(key, "", time.GetUtcNow() + Lasts));
 
     private static string RelativeTo(HttpContext context, string path) => RootOf(context.Request) + path[1..];
 
     private static string CookieFor(AdminToken key, string name, DateTimeOffset end)
     {
-        var text = string.Create(CultureInfo.InvariantCulture, $"{end.ToUnixTimeSeconds()}.{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name))}");
+        // The random part tells apart two sign-ins with one name in one second.
+        var text = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{end.ToUnixTimeSeconds()}.{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name))}.{RandomNumberGenerator.GetHexString(32)}");
         return $"{text}.{key.Sign(text)}";
     }
 
-    private static ClaimsPrincipal Person(HttpContext context, AdminRole role, string name, string? cookie, bool hasOwnToken = false)
+    private static ClaimsPrincipal Person(HttpContext context, AdminRole role, string name, Claim? proof, bool hasOwnToken = false)
     {
         List<Claim> claims =
             [new(ClaimTypes.Name, name), new(ClaimTypes.Role, role.ToString()), new(AddressClaim, context.Connection.RemoteIpAddress?.ToString() ?? "")];
-        if (cookie is not null)
+        if (proof is not null)
         {
-            claims.Add(new Claim(CookieClaim, cookie));
+            claims.Add(proof);
         }
 
         if (hasOwnToken)
@@ -103,12 +125,24 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
     internal void Map(WebApplication application, ILogger logger)
     {
         application.MapPost(Form, context => SignInAsync(context, logger));
-        application.MapGet("/console/sign-out", context =>
+        application.MapGet(SignOut, SignOutAsync);
+    }
+
+    private async Task SignOutAsync(HttpContext context)
+    {
+        var cookie = context.Request.Cookies[CookieName];
+        context.Response.Cookies.Delete(CookieName);
+        context.Response.Headers.CacheControl = "no-store";
+        if (await Task.Run(() => Open.Replace(cookie, null)))
         {
-            context.Response.Cookies.Delete(CookieName);
             context.Response.Redirect(RelativeTo(context, Page));
-            return Task.CompletedTask;
-        });
+            return;
+        }
+
+        context.Response.StatusCode = StatusCodes.Status500InternalServerError;
+        context.Response.ContentType = "text/plain; charset=utf-8";
+        await context.Response.WriteAsync(
+            "You are signed out only until this node restarts, because it cannot change its file of sign-ins. Delete the file that its log names.");
     }
 
     private async Task SignInAsync(HttpContext context, ILogger logger)
@@ -128,7 +162,12 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
 
         var name = string.Concat(form["name"].ToString().Where(letter => !char.IsControl(letter)).Take(MostNameLetters)).Trim();
         var end = time.GetUtcNow() + Lasts;
-        context.Response.Cookies.Append(CookieName, CookieFor(key, name.Length > 0 ? name : "someone", end), new CookieOptions
+        var cookie = CookieFor(key, name.Length > 0 ? name : "someone", end);
+
+        // The browser forgets its earlier cookie, so no sign-out could end that one, or the pages that were opened with it.
+        var earlier = context.Request.Cookies[CookieName];
+        await Task.Run(() => Open.Replace(earlier, cookie));
+        context.Response.Cookies.Append(CookieName, cookie, new CookieOptions
         {
             HttpOnly = true,
             SameSite = SameSiteMode.Lax,
@@ -141,23 +180,25 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
     // The shared token is part of the key, so that a copy of the operators' file is not enough to make a cookie.
     private AdminToken KeyOf(NamedToken named) => AdminToken.Of(named.Token.Sign(token()?.Digest ?? ""));
 
+    private (AdminRole Role, string Name, bool HasOwnToken)? ReadOpen(string cookie) => Open.Has(cookie) ? Read(cookie) : null;
+
     private (AdminRole Role, string Name, bool HasOwnToken)? Read(string cookie)
     {
         var parts = cookie.Split('.');
-        if (parts.Length != 3 || !long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var end)
+        if (parts.Length != 4 || !long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var end)
             || end <= time.GetUtcNow().ToUnixTimeSeconds())
         {
             return null;
         }
 
-        var text = $"{parts[0]}.{parts[1]}";
-        if (Operators().FirstOrDefault(one => KeyOf(one).IsSigned(text, parts[2])) is { } named)
+        var (text, signature) = (string.Join('.', parts[..3]), parts[3]);
+        if (Operators().FirstOrDefault(one => KeyOf(one).IsSigned(text, signature)) is { } named)
         {
             return (named.Role, named.Name, true);
         }
 
-        AdminRole? role = token()?.IsSigned(text, parts[2]) == true ? AdminRole.Operator
-            : readToken()?.IsSigned(text, parts[2]) == true ? AdminRole.Reader
+        AdminRole? role = token()?.IsSigned(text, signature) == true ? AdminRole.Operator
+            : readToken()?.IsSigned(text, signature) == true ? AdminRole.Reader
             : null;
         return role is null ? null : (role.Value, Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[1])), false);
     }

@@ -16,7 +16,7 @@ public sealed class OperatorClient(IOperations operations, SharedAnswers shared,
 
     public async Task<string?> NameAsync() => (await UserAsync()).Identity?.Name;
 
-    /// <summary>Runs an operation that only looks. The answer is cached for a second, and shared by all pages that send the same request.</summary>
+    /// <summary>Runs an operation that only looks. The answer is cached for a second, and shared by all pages with the same request and role.</summary>
     /// <exception cref="OperationException">The request failed.</exception>
     public async Task<T> GetAsync<T>(Request<T> request)
         where T : Answer
@@ -24,7 +24,7 @@ public sealed class OperatorClient(IOperations operations, SharedAnswers shared,
         // No answer is shown before its times can be.
         await clock.Known;
         var who = await UserAsync();
-        return (T)await shared.GetAsync(request, () => operations.RunAsync(request, who, _ => { }, CancellationToken.None));
+        return (T)await shared.GetAsync(request, operations.RoleOf(who), () => operations.RunAsync(request, who, _ => { }, CancellationToken.None));
     }
 
     /// <summary>Returns the servers of each store that runs on more than one server.</summary>

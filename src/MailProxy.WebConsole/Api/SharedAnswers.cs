@@ -7,9 +7,10 @@ public sealed class SharedAnswers(TimeProvider time)
 {
     private static readonly TimeSpan Keep = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<Request, (long At, Lazy<Task<Answer>> Answer)> _answers = new();
+    private readonly ConcurrentDictionary<(Request, AdminRole), (long At, Lazy<Task<Answer>> Answer)> _answers = new();
 
-    public Task<Answer> GetAsync(Request request, Func<Task<Answer>> send)
+    /// <param name="role">An answer may have more for an operator than for a reader.</param>
+    public Task<Answer> GetAsync(Request request, AdminRole role, Func<Task<Answer>> send)
     {
         var now = time.GetTimestamp();
         foreach (var old in _answers.Where(entry => IsOld(entry.Value, now)).ToList())
@@ -17,7 +18,7 @@ public sealed class SharedAnswers(TimeProvider time)
             _answers.TryRemove(old);
         }
 
-        return _answers.GetOrAdd(request, _ => (now, new Lazy<Task<Answer>>(send))).Answer.Value;
+        return _answers.GetOrAdd((request, role), _ => (now, new Lazy<Task<Answer>>(send))).Answer.Value;
     }
 
     public void Forget() => _answers.Clear();

@@ -1,6 +1,16 @@
 // The base is relative, so that it holds below any path of a reverse proxy. It must not move when a link changes the page's URL.
 document.querySelector('base').href = document.baseURI;
 
+// A node closes a page's connection when the sign-in has ended. It then redirects to the sign-in page.
+document.getElementById('components-reconnect-modal').addEventListener('components-reconnect-state-changed', async event => {
+  if (event.detail.state !== 'hide') {
+    const answer = await fetch('_blazor/initializers', { redirect: 'manual', cache: 'no-store' }).catch(() => null);
+    if (answer?.type === 'opaqueredirect') {
+      location.reload();
+    }
+  }
+});
+
 window.mailproxy = {
   // The zone's name, and its present offset for a node that does not know the name.
   zones() {

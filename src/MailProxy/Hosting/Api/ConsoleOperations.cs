@@ -4,18 +4,28 @@ using MailProxy.WebConsole.Api;
 namespace MailProxy.Hosting.Api;
 
 /// <summary>Runs the web console's requests. The rules are the same as for requests to the HTTP API.</summary>
-internal sealed class ConsoleOperations(NodeOperations operations, ConsoleSignIn signIn) : IOperations
+/// <param name="run">Runs an operation, as <see cref="NodeOperations.RunAsync"/> does.</param>
+internal sealed class ConsoleOperations(Func<Request, ApiCaller, CancellationToken, Task<Answer>> run, ConsoleSignIn signIn) : IOperations
 {
-    public Task<Answer> RunAsync(Request request, ClaimsPrincipal who, Action<Answer> report, CancellationToken cancellationToken)
+    public AdminRole RoleOf(ClaimsPrincipal who) =>
+        signIn.RoleOf(who) ?? throw new OperationException("Your sign-in has ended. Load the page again to sign in.");
+
+    public async Task<Answer> RunAsync(Request request, ClaimsPrincipal who, Action<Answer> report, CancellationToken cancellationToken)
     {
-        var role = signIn.RoleOf(who);
-        var refusal = role is null
-            ? "Your sign-in has ended. Load the page again to sign in."
-            : request.Problem() ?? NodeOperations.Refusal(request, role.Value);
+        var role = RoleOf(who);
+        if ((request.Problem() ?? NodeOperations.Refusal(request, role)) is { } refusal)
+        {
+            throw new OperationException(refusal);
+        }
+
         var caller = new ApiCaller(ConsoleSignIn.NameOf(who), ConsoleSignIn.AddressOf(who), report, new EventWriter(line => report(new Note(line))))
         {
-            Role = role ?? AdminRole.Reader,
+            Role = role,
         };
-        return refusal is null ? operations.RunAsync(request, caller, cancellationToken) : Task.FromException<Answer>(new OperationException(refusal));
+
+        // A page outlives its connection for minutes, and could connect again with a lower role.
+        using var hangUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await using var watch = AccessWatch.Start(role, () => signIn.RoleOf(who), hangUp.Cancel, signIn.Time);
+        return await run(request, caller, hangUp.Token);
     }
 }

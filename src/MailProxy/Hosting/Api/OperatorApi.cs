@@ -35,13 +35,17 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
 
         var audit = new AuditLog(parts.Routing.Router, parts.Directory, trail, loggers.CreateLogger("MailProxy.Admin"));
         var operations = new NodeOperations(named, running, parts, audit, time);
-        var signIn = new ConsoleSignIn(() => access.Token, () => access.ReadToken, time) { Operators = () => access.Operators };
+        var signIn = new ConsoleSignIn(() => access.Token, () => access.ReadToken, time)
+        {
+            Operators = () => access.Operators,
+            Open = new OpenSignIns(SignInsFileOf(running(), named), loggers.CreateLogger(AdminServer.LogCategory)),
+        };
         return new AdminExtension(
             () => access.ReadToken, options.IsOpen, signIn,
             services =>
             {
                 AddDocument(services);
-                ConsoleSite.AddServices(services, new ConsoleOperations(operations, signIn));
+                ConsoleSite.AddServices(services, new ConsoleOperations(operations.RunAsync, signIn));
             },
             routes =>
             {
@@ -71,6 +75,9 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
             }
         }
     }
+
+    private static string SignInsFileOf(ProxyConfig config, string file) =>
+        Path.Join(Path.GetDirectoryName(ClusterConfiguration.AuditFileOf(config, file)), $"sign-ins-{Uri.EscapeDataString(config.Node.Name)}");
 
     private static Task RefuseAsync(HttpContext context, int status, string detail, int? exitCode = null)
     {
