@@ -11,9 +11,6 @@ public sealed class ProxyLocks
 
     internal ProxyLocks(Router router, ILogger logger) => (_router, _logger) = (router, logger);
 
-    /// <summary>True if such locks outlast a restart.</summary>
-    public bool AreKept => _file.Length > 0;
-
     /// <summary>The names of the locks in which this proxy differs from Consul.</summary>
     public IReadOnlyList<string> Direct => [.. _router.View.Direct.Locked.Keys.Union(_router.View.Direct.Unlocked.Keys).Order(StringComparer.Ordinal)];
 
@@ -38,28 +35,33 @@ public sealed class ProxyLocks
     /// <summary>Ends a lock from Consul. Only a proxy that has lost Consul may do that, because Consul guards the locks.</summary>
     public void Overrule(string name) => Change(view => view.Direct.Unlock(name, view.Locks));
 
+    /// <summary>Saves the locks that Consul lacks, unless the file has them already.</summary>
+    /// <exception cref="IOException">They apply, but are not saved.</exception>
+    public void Save()
+    {
+        lock (_saving)
+        {
+            var locks = _router.View.Direct.Locked;
+            if (locks.Count != _saved.Count || locks.Except(_saved).Any())
+            {
+                LockFile.Write(_file, locks);
+                _saved = locks;
+            }
+        }
+    }
+
     private void Change(Func<RoutingView, DirectLocks> change) =>
         _router.Publish(view => view with { Direct = change(view) }, RouteChange.Nobody);
 
     private void TrySave()
     {
-        lock (_saving)
+        try
         {
-            var locks = _router.View.Direct.Locked;
-            if (locks.Count == _saved.Count && !locks.Except(_saved).Any())
-            {
-                return;
-            }
-
-            try
-            {
-                LockFile.Write(_file, locks);
-                _saved = locks;
-            }
-            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-            {
-                _logger.LogWarning("The locks that came by the admin API were not saved in {File}: {Problem}", _file, exception.Message);
-            }
+            Save();
+        }
+        catch (IOException exception)
+        {
+            _logger.LogWarning("The locks that came by the admin API were not saved in {File}: {Problem}", _file, exception.InnerException?.Message);
         }
     }
 }

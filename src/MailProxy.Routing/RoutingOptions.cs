@@ -17,7 +17,10 @@ public sealed class RoutingOptions
     /// <summary>If Mode is static: id of the store for users whom neither a home nor a domain routes. Empty: the first of Stores.</summary>
     public string DefaultStore { get; set; } = "";
 
-    /// <summary>If Mode is static: the file in which the proxy keeps the users whom an operator has locked. Empty: a restart ends the locks.</summary>
+    /// <summary>
+    /// File in which the proxy keeps the users whom an operator has locked, unless Consul has the lock or LastGood has a file. Empty: locks-NODE in the state
+    /// folder. That is $STATE_DIRECTORY, or else the configuration's folder, or /var/lib/mailproxy for a configuration below /etc.
+    /// </summary>
     [RestartOnly]
     public string LockFile { get; set; } = "";
 

@@ -16,6 +16,10 @@ internal static class LockOperations
         var typed = request.User.Trim().ToLowerInvariant();
         var (name, isUnknown) = await AskDirectoryAsync(call, typed, (directory, limit) => FindUserAsync(directory, typed, limit));
         var note = request is LockUserRequest locking ? NoteOf(call, locking.Reason) : null;
+        if (note is not null && isUnknown && !name.Contains('@', StringComparison.Ordinal))
+        {
+            throw new OperationException($"The directory does not know {name}. Nothing was locked, because that would lock {name}@ in each domain. Give the whole address.");
+        }
 
         // An alias that was locked while the directory was down has a lock of its own.
         if (note is null && name != typed && await SetAsync(call, typed, note: null) is { IsChanged: true } ofAlias)
@@ -79,19 +83,11 @@ internal static class LockOperations
         }
 
         var ask = note is null ? ProxyRequests.Unlock.With(new(name)) : ProxyRequests.Lock.With(new(name, note));
-        var answers = (await nodes.AskAsync(null, ask, call.Stop)).Select(answer => RequireDomains(answer, name)).ToList();
+        var answers = (await nodes.AskAsync(null, ask, call.Stop)).Select(answer => RequireSaved(RequireDomains(answer, name))).ToList();
         var told = answers.Values();
         if (nodes.Consul is null && told.Count == 0)
         {
             throw new OperationException($"{answers[0].Proxy.Node} did not confirm the change: {answers[0].Problem}");
-        }
-
-        var forgetful = answers.Where(answer => answer.Value is { IsForgottenAtRestart: true }).Select(answer => answer.Proxy.Node).ToList();
-        if (note is not null && forgetful.Count > 0)
-        {
-            await call.Notes.WriteLineAsync(nodes.Consul is null
-                ? "A restart of the proxy ends this lock, because Routing:LockFile is not set."
-                : $"{string.Join(", ", forgetful)} got the lock only by the admin API. Without Routing:LastGood:File, a restart forgets that.");
         }
 
         // A proxy without an admin API gets the lock from Consul too, but cannot confirm it.
@@ -110,6 +106,10 @@ internal static class LockOperations
         LockNames.IsDomain(name) && answer.Value is { IsOfDomain: false }
             ? new(answer.Proxy, null, "it runs an older version of MailProxy, which cannot lock a domain")
             : answer;
+
+    private static NodeAnswer<NodeLock> RequireSaved(NodeAnswer<NodeLock> answer) => answer.Value is { IsForgottenAtRestart: true }
+        ? new(answer.Proxy, null, "the lock applies, but a restart would end it. Upgrade this proxy, and repeat the command")
+        : answer;
 
     // Returns the name that sessions have, or else the typed one.
     private static async Task<(string Name, bool IsUnknown)> AskDirectoryAsync(

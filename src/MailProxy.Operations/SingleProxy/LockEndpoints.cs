@@ -31,17 +31,19 @@ internal sealed class LockEndpoints(WatchedNode node, ILogger logger)
         {
             var isChange = !Locks.ContainsKey(name);
             alone.SetLock(name, note);
-            return Done(name, isChange) with { IsForgottenAtRestart = !alone.KeepsLocks };
+            return Done(name, isChange);
         }
 
         var consul = (RoutingService)node.Routing;
-        if (await WaitAsync(() => Locks.ContainsKey(name), ProxyRequests.Lock.NodeWait, context.RequestAborted))
+        var hasLock = await WaitAsync(() => Locks.ContainsKey(name), ProxyRequests.Lock.NodeWait, context.RequestAborted);
+        if (!hasLock)
         {
-            return Done(name, isChange: false);
+            consul.Locks.Lock(name, note);
         }
 
-        consul.Locks.Lock(name, note);
-        return Done(name, isChange: true) with { IsForgottenAtRestart = !consul.Locks.AreKept };
+        // An earlier command may have failed to save the lock.
+        consul.Locks.Save();
+        return Done(name, isChange: !hasLock);
     }
 
     private async Task<NodeLock> UnlockAsync(UserQuery query, HttpContext context)
@@ -100,10 +102,11 @@ internal sealed class LockEndpoints(WatchedNode node, ILogger logger)
 /// <param name="IsDone">False if this proxy had nothing to change.</param>
 internal sealed record NodeLock(bool IsDone)
 {
+    /// <summary>Set only by a node of 1.2.0. Later ones refuse a lock that they cannot save.</summary>
     public bool IsForgottenAtRestart { get; init; }
 
     public bool IsOfDomain { get; init; }
 
-    /// <summary>After an unlock: the lock of the user's domain, or null.</summary>
+    /// <summary>After an unlock: another lock that still stops the user, or null.</summary>
     public string? StillLockedBy { get; init; }
 }

@@ -29,9 +29,6 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
 
     public IReadOnlyDictionary<string, string> Locks => _locks;
 
-    /// <summary>True if locks outlast a restart.</summary>
-    public bool KeepsLocks => options.LockFile.Length > 0;
-
     public RouteDecision Route(string user, string? directoryHome)
     {
         if (directoryHome is null)

@@ -63,25 +63,17 @@ internal static class ClusterConfiguration
     }
 
     public static string SetAsideFolderOf(ProxyConfig config, string file) =>
-        config.Admin.SetAsideFolder.Length > 0 ? config.Admin.SetAsideFolder : Path.Join(StateFolderOf(config, file), "set-aside");
+        config.Admin.SetAsideFolder.Length > 0 ? config.Admin.SetAsideFolder : Path.Join(StateFiles.SharedFolderOf(config, file), "set-aside");
 
     public static string AuditFileOf(ProxyConfig config, string file) => config.Admin.AuditFile.Length > 0
         ? config.Admin.AuditFile
-        : Path.Join(StateFolderOf(config, file), $"audit-{Uri.EscapeDataString(config.Node.Name)}.jsonl");
+        : Path.Join(StateFiles.SharedFolderOf(config, file), $"audit-{Uri.EscapeDataString(config.Node.Name)}.jsonl");
 
     public static StoreLogins LoginsOf(ProxyConfig config, StoreTlsIdentity tls) => new(
         config.Stores, tls, store => CredentialFiles.MasterAccount(config.Stores, store),
         () => config.Stores.TokenKeyFile is { Length: > 0 } key
             ? new StoreTokenSigner(key, config.Stores.TokenIssuer, NullLogger.Instance, TimeProvider.System) : null,
         config.Limits.StoreLogin, TimeProvider.System);
-
-    private static string StateFolderOf(ProxyConfig config, string file)
-    {
-        var neighbour = Path.GetFullPath(config.Routing.LastGood.File is { Length: > 0 } routes ? routes : file);
-
-        // Neither the service nor a container may write below /etc, and 'apt purge' deletes the configuration's folder.
-        return neighbour.StartsWith("/etc/", StringComparison.Ordinal) ? "/var/lib/mailproxy" : Path.GetDirectoryName(neighbour)!;
-    }
 
     private static StoreReach LoadStoreReach(ProxyConfig config, string file)
     {

@@ -21,7 +21,7 @@ internal static class ConfigurationLoader
         where T : class, INodeConfig, new()
     {
         var (errors, warnings) = (new List<string>(), new List<string>());
-        var (config, origins) = Bind<T>(file, overrides, errors, warnings);
+        var (config, origins, values) = Bind<T>(file, overrides, errors, warnings);
         var unreadable = errors.Select(SettingOrigins.PathOf).ToList();
 
         // If a value cannot be read, its setting keeps the default. Validation errors about that default are left out, because the unreadable value is already
@@ -30,6 +30,11 @@ internal static class ConfigurationLoader
         if (errors.Count > 0)
         {
             throw new InvalidConfigurationException(file, origins.Place(errors));
+        }
+
+        if (config is ProxyConfig proxy)
+        {
+            StateFiles.FillIn(proxy, file, namesRoutes: values[StateFiles.RoutesSetting] is not null);
         }
 
         foreach (var warning in origins.Place(warnings.Concat(review?.Invoke(config) ?? [])))
@@ -54,7 +59,7 @@ internal static class ConfigurationLoader
         where T : class, INodeConfig, new()
     {
         List<string> errors = [];
-        var (config, origins) = Bind<T>(file, overrides, errors, []);
+        var (config, origins, _) = Bind<T>(file, overrides, errors, []);
         return errors.Count == 0 ? config : throw new InvalidConfigurationException(file, origins.Place(errors));
     }
 
@@ -71,7 +76,7 @@ internal static class ConfigurationLoader
         return read.Has(nameof(StoreConfig.Store)) ? typeof(StoreConfig) : typeof(ProxyConfig);
     }
 
-    private static (T Config, SettingOrigins Origins) Bind<T>(
+    private static (T Config, SettingOrigins Origins, IConfiguration Values) Bind<T>(
         string file, IReadOnlyList<string> overrides, List<string> errors, List<string> warnings, bool withEnvironment = true)
         where T : class, INodeConfig, new()
     {
@@ -92,7 +97,7 @@ internal static class ConfigurationLoader
         var config = new T();
         Without(root, [.. errors.Select(SettingOrigins.PathOf)]).Bind(config);
         ConfigPaths.Resolve(config, Path.GetDirectoryName(file)!);
-        return (config, new SettingOrigins(read, values, root));
+        return (config, new SettingOrigins(read, values, root), root);
     }
 
     private static void RefuseOtherFile(string file, ConfigFile read)

@@ -219,7 +219,7 @@ internal sealed class ProxyHost : INode
             consul.CompareReach(_config.Node.Name, _core.Proxy.Health, () => _state.IsServing, _core.Time);
             consul.Pins.BeforeRemoval(pins => StaleHomes.Forget(pins, consul, _core.Directory, _core.Proxy.Settings.Stores));
             consul.KeepLastGood(_config.Routing.LastGood);
-            consul.Locks.KeepIn(_config.Routing.LastGood.File is { Length: > 0 } routes ? $"{routes}.locks" : "");
+            consul.Locks.KeepIn(_config.Routing.LastGood.File is { Length: > 0 } routes ? $"{routes}.locks" : _config.Routing.LockFile);
             consul.AskPeersWith((peer, stop) => PeerClient.AskPlacesAsync(Running, peer, _core.Logger, stop));
             consul.KeepOnOneServer(
                 _config.Node.Name, _config.Routing.Servers, _config.Routing.LastGood, _core.Proxy.ServerProbe, _core.Proxy.UncountedUsersOf);

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Night;
 
-/// <summary>One proxy without Consul, with two stores, the admin API, a history and a file for locks.</summary>
+/// <summary>One proxy without Consul, with two stores, the admin API and a history.</summary>
 internal sealed class WatchedProxy : IAsyncDisposable
 {
     public const string FullToken = "aLongAndRandomAdminToken";
@@ -33,7 +33,6 @@ internal sealed class WatchedProxy : IAsyncDisposable
             config["Admin"] = new JsonObject { ["Port"] = proxy._admin, ["TokenFile"] = "full", ["ReadTokenFile"] = "read" };
             config["Admin"]!["OperatorsFile"] = "operators";
             config["History"] = new JsonObject { [nameof(Folder)] = "history" };
-            config["Routing"]!["LockFile"] = "locks";
             foreach (var (name, section) in JsonSerializer.SerializeToNode(sections ?? new { })!.AsObject())
             {
                 config[name] = section!.DeepClone();

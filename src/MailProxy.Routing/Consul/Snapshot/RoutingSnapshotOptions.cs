@@ -5,7 +5,8 @@ public sealed class RoutingSnapshotOptions
 {
     /// <summary>
     /// File in which the proxy saves the last routing data from Consul, so that it can start while Consul is down. The file contains user names. The file takes
-    /// about 3 MB for 50,000 pins, and only its owner can read it. If empty, nothing is saved.
+    /// about 3 MB for 50,000 pins, and only its owner can read it. Left out: routing-NODE.json in the state folder (see Routing:LockFile). If set to an
+    /// empty text, nothing is saved.
     /// </summary>
     public string File { get; set; } = "";
 
