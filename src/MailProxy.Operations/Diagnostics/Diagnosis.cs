@@ -70,7 +70,7 @@ internal sealed record Diagnosis(WhyCause Cause, string Explanation, string? Adv
             return null;
         }
 
-        var unlock = node.LockName is ['@', .. var domain] ? $"domain unlock {ShellWord.Of(domain)}" : $"user unlock {ShellWord.Of(node.Name)}";
+        var unlock = Locks.LockAnswer.UnlockCommandOf(node.LockName ?? node.Name);
         return new(WhyCause.Locked, $"{node.Name} was locked {node.Locked.TrimEnd('.')}.", $"To end the lock: mailproxy {unlock}{config}");
     }
 

@@ -12,7 +12,7 @@ public sealed record LockAnswer(string User, bool IsLocked, bool IsChanged, IRea
     /// <summary>True if the directory says that it has no such user or domain.</summary>
     public bool IsUnknown { get; init; }
 
-    /// <summary>After an unlock: the lock of the user's domain, which still applies. Otherwise null.</summary>
+    /// <summary>After an unlock: a lock that still applies, that of the user's domain or of another form of the name. Otherwise null.</summary>
     public string? StillLockedBy { get; init; }
 
     /// <summary>Why the change is not in Consul, so that only the proxies in <see cref="Confirmed"/> have it. Otherwise null.</summary>
@@ -23,6 +23,10 @@ public sealed record LockAnswer(string User, bool IsLocked, bool IsChanged, IRea
     internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
 
     private string Whom => LockNames.IsDomain(User) ? $"The domain {User[1..]}" : User;
+
+    /// <summary>The words of the command that ends a lock.</summary>
+    internal static string UnlockCommandOf(string name) =>
+        LockNames.IsDomain(name) ? $"domain unlock {ShellWord.Of(name[1..])}" : $"user unlock {ShellWord.Of(name)}";
 
     internal override string ToText()
     {
@@ -35,9 +39,8 @@ public sealed record LockAnswer(string User, bool IsLocked, bool IsChanged, IRea
     {
         if (IsUnknown)
         {
-            var unlock = LockNames.IsDomain(User) ? $"domain unlock {ShellWord.Of(User[1..])}" : $"user unlock {ShellWord.Of(User)}";
             return $"The directory does not know {User.TrimStart('@')}, so this lock stops only sessions that still have that name. "
-                + $"If the name is misspelt, lock the right one, and run: mailproxy {unlock}.";
+                + $"If the name is misspelt, lock the right one, and run: mailproxy {UnlockCommandOf(User)}.";
         }
 
         if (Unanswered.Count > 0)
@@ -45,14 +48,16 @@ public sealed record LockAnswer(string User, bool IsLocked, bool IsChanged, IRea
             return $"{Whom} may still log in and send at {string.Join(", ", Unanswered.Select(proxy => proxy.Node))}.";
         }
 
-        return $"{Whom} {(IsChanged ? "is locked" : "was locked already")}: no logins, no sending, and sessions end. Mail still arrives.";
+        var namesakes = User.Contains('@', StringComparison.Ordinal) ? "" : $" The lock also covers {User}@ in each domain.";
+        return $"{Whom} {(IsChanged ? "is locked" : "was locked already")}: no logins, no sending, and sessions end. Mail still arrives.{namesakes}";
     }
 
     private string UnlockHeadline()
     {
-        if (StillLockedBy is { } domain)
+        if (StillLockedBy is { } other)
         {
-            return $"{User} has no lock of its own, but is still locked with its domain: mailproxy domain unlock {ShellWord.Of(domain[1..])}.";
+            var how = LockNames.IsDomain(other) ? "with its domain" : $"as {other}";
+            return $"{User} has no lock of its own, but is still locked {how}: mailproxy {UnlockCommandOf(other)}.";
         }
 
         if (Unanswered.Count > 0)

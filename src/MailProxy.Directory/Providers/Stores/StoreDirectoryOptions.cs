@@ -14,7 +14,7 @@ public sealed class StoreDirectoryOptions
 
     /// <summary>
     /// Try login names without a domain, such as web1p1, as they are. Leave this off if a store also knows such an account
-    /// by its address, because a lock or a hold covers only one name.
+    /// by its address, because a hold, a pin or a domain's lock covers only one name.
     /// </summary>
     public bool ShortNames { get; set; }
 
