@@ -78,7 +78,7 @@ public class ProviderOptions
             "SQLITE" => Sql.Validate($"{path}:{nameof(Sql)}", SqlDialect.Sqlite),
             "HTTP" => HttpAuth.Validate($"{path}:{nameof(HttpAuth)}"),
             "LDAP" => Ldap.Validate($"{path}:{nameof(Ldap)}"),
-            "OAUTH" => OAuth.Validate($"{path}:{nameof(OAuth)}"),
+            "OAUTH" => OAuth.Validate($"{path}:{nameof(OAuth)}").Concat(ValidateTokenUsers(path)),
             "STORE" => Store.Validate($"{path}:{nameof(Store)}"),
             "STATIC" => Static.Validate($"{path}:{nameof(Static)}"),
             _ => [$"{path}:{nameof(Provider)}: '{Provider}' is not a provider; there are: {Known}"],
@@ -89,6 +89,18 @@ public class ProviderOptions
 
     /// <summary>The chain's setting <c>RecipientDelimiter</c>, or null if no chain sets it.</summary>
     internal string? ChainDelimiter { get; set; }
+
+    /// <summary>True if a chain asks this provider only about the domains that its entry lists.</summary>
+    internal virtual bool HasChainDomains => false;
+
+    private IEnumerable<string> ValidateTokenUsers(string path)
+    {
+        if (OAuth is { Users.Length: 0, Domains.Count: 0 } && !HasChainDomains)
+        {
+            yield return $"{path}:OAuth:Domains: name your mail domains, or in OAuth:Users the provider that has the users. "
+                + "Otherwise anybody whom the issuer knows could log in and send mail.";
+        }
+    }
 
     // Letters, digits, and characters with a meaning in addresses (RFC 5321 4.1.2) cannot be delimiters.
     private string? DelimiterProblem =>

@@ -14,6 +14,8 @@ public sealed class ChainLinkOptions : ProviderOptions
     /// </summary>
     public List<string> Domains { get; set; } = [];
 
+    internal override bool HasChainDomains => Domains.Count > 0;
+
     public override IEnumerable<string> Validate(string path)
     {
         foreach (var domain in Domains.Where(

@@ -135,7 +135,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
 
         if (link.TokenNames is not { } names)
         {
-            return result;
+            return await FindObjectionAsync(user.Name, request, cancellationToken) ?? result;
         }
 
         var knowing = links.First(other => other.Name == link.Users && other.Provider.Takes.HasFlag(CredentialKinds.Passwords));
@@ -166,6 +166,26 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
             // A login is checked against the access rules of both User and Actor. If the token has rules of its own, they are passed on as Actor.
             Actor = user.Attributes.Count > 0 ? user : null,
         };
+    }
+
+    // An issuer without the setting Users has users of its own. But one whom another provider has disabled stays out.
+    private async ValueTask<AuthenticationResult?> FindObjectionAsync(string name, AuthenticationRequest request, CancellationToken cancellationToken)
+    {
+        foreach (var other in For(name, Taking(CredentialKinds.Passwords)))
+        {
+            var known = await VouchAsync(other, name, request, cancellationToken);
+            if (known.Outcome is AuthenticationOutcome.Disabled or AuthenticationOutcome.TemporarilyUnavailable)
+            {
+                return known with { Detail = $"{other.Name}: {known.Detail}" };
+            }
+
+            if (known.Outcome != AuthenticationOutcome.NoSuchUser)
+            {
+                break;
+            }
+        }
+
+        return null;
     }
 
     private static async ValueTask<AuthenticationResult> VouchAsync(

@@ -36,8 +36,8 @@ public sealed class OAuthOptions
     public IntrospectionOptions Introspection { get; set; } = new();
 
     /// <summary>
-    /// Accepted audiences, e.g. the client id or URL under which the issuer knows the mail service. A token's aud claim must name one of them. Required if
-    /// tokens are verified by their signature, or if Introspection has a /tokeninfo URL.
+    /// Accepted audiences, e.g. the client id or URL under which the issuer knows the mail service. A token's aud claim must name one of them. Required,
+    /// unless Introspection's answers have no aud claim and Scopes names a scope that only mail has.
     /// </summary>
     /// <remarks>Without a check of the audience, a token that the user gave to any other service would open the mailbox.</remarks>
     public List<string> Audiences { get; set; } = [];
@@ -70,13 +70,13 @@ public sealed class OAuthOptions
 
     /// <summary>
     /// Name of another provider in the chain of providers. That provider decides whether a user may log in, and where the user's mail is. Empty: everybody with
-    /// a valid token is a user.
+    /// a valid token for one of Domains is a user.
     /// </summary>
     public string Users { get; set; } = "";
 
     /// <summary>
-    /// Domains for which MX and LMTP listeners accept mail. Used only if the setting Users is empty. The proxy accepts every address in these domains, and the
-    /// store refuses unknown users at RCPT.
+    /// Your mail domains, if the setting Users is empty. Only tokens for these domains are accepted. MX and LMTP listeners accept every address in them, and
+    /// the store refuses unknown users at RCPT.
     /// </summary>
     public List<string> Domains { get; set; } = [];
 

@@ -2,6 +2,9 @@ namespace MailProxy.Directory.Providers.OAuth;
 
 internal static class OAuthOptionsValidator
 {
+    // Any service gets these scopes (OpenID Connect Core 5.4 and 11).
+    private static readonly string[] CommonScopes = ["openid", "profile", "email", "address", "phone", "offline_access"];
+
     /// <summary>
     /// The algorithms that sign with a private key and verify with a public key (RFC 7518 3.1). HS256 and similar algorithms are not accepted. HS256 signs and
     /// verifies with the same key, so whoever can verify signatures can also forge them.
@@ -60,9 +63,12 @@ internal static class OAuthOptionsValidator
             yield return $"{nameof(options.UserClaim)}: tenants can write any address into email; use upn or preferred_username.";
         }
 
-        if ((!options.Introspects || options.Introspection.Urls.Exists(IsTokenInfo)) && options.Audiences.Count == 0)
+        var mayLackAudience = options.Introspects && !options.Introspection.Urls.Exists(IsTokenInfo);
+        var hasOwnScope = options.Scopes.Except(CommonScopes).Any();
+        if (options.Audiences.Count == 0 && !(mayLackAudience && hasOwnScope))
         {
-            yield return $"{nameof(options.Audiences)}: name the audiences (aud) of accepted tokens; otherwise a token for any other service would open the mailbox.";
+            yield return $"{nameof(options.Audiences)}: name the audiences (aud) of accepted tokens; otherwise a token for any other service would open the mailbox."
+                + (mayLackAudience ? $" If the issuer sends no aud, name a scope that only mail has in {nameof(options.Scopes)}." : "");
         }
 
         if (options.Introspects && !options.Introspection.Urls.TrueForAll(IsTokenInfo)

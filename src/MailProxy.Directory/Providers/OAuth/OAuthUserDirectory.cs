@@ -71,6 +71,11 @@ public sealed class OAuthUserDirectory : IDirectoryProvider
         }
 
         request.Trace?.Invoke($"it is {name}'s (claim {_options.UserClaim})");
+        if (!_domains.IsEmpty && !_domains.HasDomainOf(name))
+        {
+            return Refuse(request, new TokenVerdict(AuthenticationOutcome.NotAuthorized, $"the domain of {name} is not in {nameof(_options.Domains)}"));
+        }
+
         if (!_users.IsSame(request.AuthenticationId, name) || !_users.IsSame(request.AuthorizationId, name))
         {
             return Refuse(request, new TokenVerdict(AuthenticationOutcome.NotAuthorized, $"the token is {name}'s, and the client asked for another user"));

@@ -30,7 +30,8 @@ internal sealed class TokenRules(OAuthOptions options, TimeProvider time)
         }
 
         var audiences = claims.Texts("aud");
-        if (options.Audiences.Count > 0 && !audiences.Any(options.Audiences.Contains))
+        var namesAudience = options.Audiences.Count > 0 || audiences.Any();
+        if (namesAudience && !audiences.Any(options.Audiences.Contains))
         {
             return new TokenVerdict(
                 AuthenticationOutcome.NotAuthorized,

@@ -56,11 +56,22 @@ public sealed class OAuthOptionsTests
         Assert.Empty(options.Validate("OAuth"));
     }
 
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("openid email", false)]
+    [InlineData("openid imap", true)]
+    public void Introspection_without_audiences_needs_a_scope_that_only_mail_has(string scopes, bool isValid)
+    {
+        var options = new OAuthOptions { Scopes = [.. scopes.Split(' ', StringSplitOptions.RemoveEmptyEntries)] };
+        options.Introspection.Urls = ["https://login.example.org/introspect"];
+        Assert.Equal(isValid, !options.Validate("OAuth").Any(error => error.StartsWith("OAuth:Audiences: ", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Another_provider_of_the_chain_can_have_the_users()
     {
         var alone = new DirectoryOptions { Provider = "oauth", OAuth = Good() };
-        Assert.Empty(alone.Validate("Directory"));
+        Assert.StartsWith("Directory:OAuth:Domains: name your mail domains", Assert.Single(alone.Validate("Directory")), StringComparison.Ordinal);
         alone.OAuth.Users = "file";
         Assert.StartsWith("Directory:OAuth:Users: there is no other provider", Assert.Single(alone.Validate("Directory")), StringComparison.Ordinal);
         var chain = new DirectoryOptions

@@ -7,6 +7,7 @@ using MailProxy.Directory.Providers.OAuth;
 using MailProxy.Directory.Tests.Providers.Sql;
 using MailProxy.Testing;
 using MailProxy.Testing.OAuth;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -149,6 +150,37 @@ public sealed class TokenChainTests : IAsyncLifetime
         Assert.Equal(AuthenticationOutcome.Authenticated, (await ByPasswordAsync(directory, "secret")).Outcome);
     }
 
+    [Theory]
+    [InlineData("alice@example.org", AuthenticationOutcome.Authenticated)]
+    [InlineData("eve@example.org", AuthenticationOutcome.Authenticated)]
+    [InlineData("bob@example.org", AuthenticationOutcome.Disabled)]
+    [InlineData("eve@elsewhere.example", AuthenticationOutcome.NotAuthorized)]
+    public async Task An_issuer_with_its_own_users_admits_only_its_domains_and_nobody_who_is_disabled(string user, AuthenticationOutcome expected)
+    {
+        var options = Chain();
+        (options.Chain[0].OAuth.Users, options.Chain[0].OAuth.Domains) = ("", ["example.org"]);
+        await using var directory = await StartAsync(options);
+        Assert.Equal(expected, (await ByTokenAsync(directory, _issuer.Token(user: user))).Outcome);
+    }
+
+    [Theory]
+    [InlineData(null, AuthenticationOutcome.Authenticated)]
+    [InlineData("wiki", AuthenticationOutcome.NotAuthorized)]
+    public async Task A_scope_stands_in_for_the_audience_only_if_the_token_names_none(string? audience, AuthenticationOutcome expected)
+    {
+        var options = Chain();
+        (options.Chain[0].OAuth.Audiences, options.Chain[0].OAuth.Scopes) = ([], ["imap"]);
+        options.Chain[0].OAuth.Introspection = new() { Urls = [_issuer.Url + "/introspect"], ClientId = "mail", ClientSecretFile = _folder.File("secret") };
+        _issuer.Instead = async context =>
+        {
+            var answer = new Dictionary<string, object?> { ["active"] = true, ["email"] = "alice@example.org", ["scope"] = "imap", ["aud"] = audience };
+            await context.Response.WriteAsJsonAsync(answer.Where(claim => claim.Value is not null).ToDictionary());
+            return true;
+        };
+        await using var directory = await StartAsync(options);
+        Assert.Equal(expected, (await ByTokenAsync(directory, "opaque")).Outcome);
+    }
+
     [Fact]
     public async Task An_issuer_is_trusted_only_for_its_domains()
     {
@@ -170,7 +202,7 @@ public sealed class TokenChainTests : IAsyncLifetime
         };
         var options = Chain();
         options.Chain.Insert(
-            0, new ChainLinkOptions { Name = "other", Provider = "oauth", OAuth = new OAuthOptions { Issuer = other.Url, Audiences = ["mail"] } });
+            0, new ChainLinkOptions { Name = "other", Provider = "oauth", OAuth = new() { Issuer = other.Url, Audiences = ["mail"], Users = "staff" } });
         await using var directory = await StartAsync(options);
         Assert.Equal(AuthenticationOutcome.Authenticated, (await ByTokenAsync(directory, _issuer.Token())).Outcome);
         Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, (await ByTokenAsync(directory, other.Token())).Outcome);
