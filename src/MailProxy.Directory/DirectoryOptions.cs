@@ -31,8 +31,22 @@ public sealed class DirectoryOptions : ProviderOptions
     /// <summary>True if the stores check the passwords of some users.</summary>
     public bool AsksStores() => Providers.Any(provider => provider.IsStore);
 
-    /// <summary>True if the stores check passwords, and no domain of those users is known.</summary>
-    public bool LacksStoreDomains() => Providers.Any(provider => provider is { IsStore: true, Store.Domains.Count: 0 });
+    /// <summary>Finds the errors that matter only with an MX or LMTP listener.</summary>
+    public IEnumerable<string> ValidateForIncomingMail(string path)
+    {
+        foreach (var (below, provider) in FindPasswordProviders())
+        {
+            if (provider is { IsStore: true, Store.Domains.Count: 0 })
+            {
+                yield return $"{path}:{below}Store:Domains: name your mail domains, or all incoming mail for the stores' users would be refused.";
+            }
+
+            if (provider is { IsStatic: true, Static.Domains.Count: 0, HasChainDomains: false })
+            {
+                yield return $"{path}:{below}Static:Domains: name your mail domains. Otherwise mail for every domain would be passed to a store, which may relay it.";
+            }
+        }
+    }
 
     /// <summary>The domains whose users only the stores know.</summary>
     public IEnumerable<string> FindStoreDomains() => Providers.Where(provider => provider.IsStore).SelectMany(provider => provider.Store.Domains);

@@ -63,6 +63,8 @@ public class ProviderOptions
 
     public bool IsStore => Provider.Equals("store", StringComparison.OrdinalIgnoreCase);
 
+    internal bool IsStatic => Provider.Equals("static", StringComparison.OrdinalIgnoreCase);
+
     public bool IsOAuth => Provider.Equals("oauth", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>

@@ -73,7 +73,10 @@ public static class UserDirectoryFactory
             "POSTGRESQL" => SqlUserDirectory.PostgreSql(options.Sql, loggers.CreateLogger<SqlUserDirectory>(), time, options.Delimiters),
             "MYSQL" => SqlUserDirectory.MySql(options.Sql, loggers.CreateLogger<SqlUserDirectory>(), time, options.Delimiters),
             "SQLITE" => SqlUserDirectory.Sqlite(options.Sql, loggers.CreateLogger<SqlUserDirectory>(), time, options.Delimiters),
-            "HTTP" => new HttpUserDirectory(options.HttpAuth, loggers.CreateLogger<HttpUserDirectory>(), time, options.Delimiters),
+            "HTTP" => new HttpUserDirectory(options.HttpAuth, loggers.CreateLogger<HttpUserDirectory>(), time, options.Delimiters)
+            {
+                HasChainDomains = options.HasChainDomains,
+            },
             "LDAP" => new LdapUserDirectory(options.Ldap, loggers.CreateLogger<LdapUserDirectory>(), time, options.Delimiters),
             "OAUTH" => new OAuthUserDirectory(options.OAuth, loggers.CreateLogger<OAuthUserDirectory>(), time, options.Delimiters),
             "STORE" => new StoreUserDirectory(options.Store, stores, options.Delimiters),

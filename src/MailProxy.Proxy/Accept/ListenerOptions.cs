@@ -10,8 +10,9 @@ public sealed class ListenerOptions
 
     /// <summary>
     /// IP address to listen on. Use 0.0.0.0 for all IPv4 addresses, :: for all addresses. If another listener uses the port for IPv4, :: serves only IPv6.
+    /// Empty: 0.0.0.0. An lmtp listener must have an address, because it takes mail from everybody who reaches it.
     /// </summary>
-    public string Address { get; set; } = "0.0.0.0";
+    public string Address { get; set; } = "";
 
     /// <summary>TCP port. 0: any free port.</summary>
     [Required, Range(0, 65535)]
@@ -38,7 +39,10 @@ public sealed class ListenerOptions
 
     internal PeerNetworks Trusted => field ??= new PeerNetworks(TrustedPeers);
 
-    public IPEndPoint EndPoint => new(IPAddress.Parse(Address), Port);
+    public IPEndPoint EndPoint => new(IPAddress.Parse(BoundAddress), Port);
+
+    /// <summary><see cref="Address"/>, or its default.</summary>
+    public string BoundAddress => Address.Length > 0 ? Address : "0.0.0.0";
 
     /// <summary>The listener's name in logs and errors, e.g. <c>imap</c>, or <c>imaps</c> with implicit TLS.</summary>
     public string Name => (Protocol, Tls) switch
@@ -54,7 +58,7 @@ public sealed class ListenerOptions
     public bool IsSameAs(ListenerOptions other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        return (Protocol, Address, Port, Tls, Connections, ProxyHeader) == (other.Protocol, other.Address, other.Port, other.Tls, other.Connections,
+        return (Protocol, BoundAddress, Port, Tls, Connections, ProxyHeader) == (other.Protocol, other.BoundAddress, other.Port, other.Tls, other.Connections,
             other.ProxyHeader)
             && TrustedPeers.SequenceEqual(other.TrustedPeers, StringComparer.Ordinal);
     }
@@ -66,7 +70,13 @@ public sealed class ListenerOptions
             yield return $"{path}:Protocol: say which protocol this listener speaks: imap, pop3, submission, mx, lmtp or sieve.";
         }
 
-        if (!IPAddress.TryParse(Address, out _))
+        if (Protocol == MailProtocol.Lmtp && Address.Length == 0)
+        {
+            yield return $"{path}:Address: LMTP takes mail from everybody who reaches it, without a login or a milter. "
+                + "Name an address that only your mail servers reach, such as 127.0.0.1.";
+        }
+
+        if (!IPAddress.TryParse(BoundAddress, out _))
         {
             yield return $"{path}:Address: '{Address}' is not an IP address; use 0.0.0.0 for every IPv4 address or :: for every address.";
         }

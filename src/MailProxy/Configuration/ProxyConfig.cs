@@ -146,7 +146,7 @@ public sealed class ProxyConfig : INodeConfig
             errors.AddRange(Listeners[i].Validate($"{nameof(Listeners)}:{i}"));
         }
 
-        foreach (var twice in Listeners.GroupBy(listener => (listener.Address, listener.Port)).Where(group => group.Key.Port > 0 && group.Count() > 1))
+        foreach (var twice in Listeners.GroupBy(listener => (Address: listener.BoundAddress, listener.Port)).Where(group => group.Key.Port > 0 && group.Count() > 1))
         {
             errors.Add($"{nameof(Listeners)}: {twice.Key.Address}:{twice.Key.Port} is used {twice.Count()} times.");
         }
@@ -160,9 +160,9 @@ public sealed class ProxyConfig : INodeConfig
         errors.AddRange(Authentication.Validate(nameof(Authentication), Directory.Takes));
         errors.AddRange(Authentication.ValidateWith(nameof(Authentication), Tls, Directory));
         errors.AddRange(Directory.Validate(nameof(Directory)));
-        if (Directory.LacksStoreDomains() && Listeners.Exists(listener => listener.Protocol is MailProtocol.Mx or MailProtocol.Lmtp))
+        if (Listeners.Exists(listener => listener.Protocol is MailProtocol.Mx or MailProtocol.Lmtp))
         {
-            errors.Add($"{nameof(Directory)}:Store:Domains: name your mail domains, or all incoming mail for the stores' users would be refused.");
+            errors.AddRange(Directory.ValidateForIncomingMail(nameof(Directory)));
         }
 
         errors.AddRange(UncheckedPasswords.Validate(this));

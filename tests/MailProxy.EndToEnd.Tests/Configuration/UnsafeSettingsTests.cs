@@ -9,6 +9,8 @@ namespace MailProxy.EndToEnd.Tests.Configuration;
 public sealed class UnsafeSettingsTests : IDisposable
 {
     private const string Service = "Directory:Provider=http Directory:HttpAuth:Urls:0=http://127.0.0.1:9000/auth";
+    private const string Static = "Directory:Provider=static Directory:Static:Password={PLAIN}secret";
+    private const string Tokens = "Directory:Provider=oauth Directory:OAuth:Issuer=https://login.example.org Directory:OAuth:Audiences:0=mail";
     private const string Master = "Stores:Login=master";
     private const string Submission = "Listeners:0:Protocol=submission";
     private const string Chain = "Directory:Provider=chain Directory:Chain:0:File:Path=users.json "
@@ -63,7 +65,18 @@ public sealed class UnsafeSettingsTests : IDisposable
     public void A_service_in_a_chain_needs_one_store_that_gets_passwords() =>
         AssertRefused($"{Chain} {Master}", "Directory:Chain:1:HttpAuth:ChecksPasswords", "with the login 'master'");
 
-    private void AssertRefused(string settings, string setting, string words) => Assert.Contains(
+    [Theory]
+    [InlineData("Listeners:0:Protocol=lmtp", "Listeners:0:Address", "Listeners:0:Address=127.0.0.1")]
+    [InlineData($"{Static} Listeners:0:Protocol=mx", "Directory:Static:Domains", "Directory:Static:Domains:0=example.org")]
+    [InlineData($"{Static} Listeners:0:Protocol=lmtp Listeners:0:Address=::1", "Directory:Static:Domains", "Directory:Static:Domains:0=example.org")]
+    [InlineData(Tokens, "Directory:OAuth:Domains", "Directory:OAuth:Domains:0=example.org")]
+    public void A_door_for_everybody_needs_its_limit(string settings, string setting, string remedy)
+    {
+        AssertRefused(settings, setting);
+        Assert.Empty(ErrorsOf($"{settings} {remedy}"));
+    }
+
+    private void AssertRefused(string settings, string setting, string words = "") => Assert.Contains(
         ErrorsOf(settings), error => error.Contains($"{setting}: ", StringComparison.Ordinal) && error.Contains(words, StringComparison.Ordinal));
 
     private IReadOnlyList<string> ErrorsOf(string settings)

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace MailProxy.Directory.Providers.AuthHttp;
 
 /// <summary>Asks a service that speaks nginx's auth_http protocol, which docs/directory-http.md describes.</summary>
@@ -6,11 +8,19 @@ public sealed class HttpUserDirectory : IDirectoryProvider
     // The usual values of Dovecot's setting auth_master_user_separator, which are rare in addresses.
     private const string MasterSeparators = "*%!|";
 
+    private static readonly TimeSpan ProbeEvery = TimeSpan.FromMinutes(1);
+
+    // No site has this domain (RFC 6761 6.4).
+    private static readonly string Foreigner = $"nobody@{Guid.NewGuid():N}.invalid";
+
     private readonly HttpAuthOptions _options;
     private readonly AuthServices _services;
     private readonly TimeProvider _time;
     private readonly DomainSet _domains;
     private readonly string _delimiters;
+
+    // When the service has last refused Foreigner, as a timestamp.
+    private volatile StrongBox<long>? _refusedAt;
 
     public HttpUserDirectory(HttpAuthOptions options, ILogger logger, TimeProvider time, string delimiters = AddressName.UsualDelimiters)
     {
@@ -19,6 +29,9 @@ public sealed class HttpUserDirectory : IDirectoryProvider
         _services = new AuthServices(options, logger, time);
         _domains = new DomainSet(options.Domains);
     }
+
+    /// <summary>True if a chain asks this provider only about certain domains.</summary>
+    public bool HasChainDomains { get; init; }
 
     public string? Unreadiness => _services.Unreadiness;
 
@@ -88,7 +101,9 @@ public sealed class HttpUserDirectory : IDirectoryProvider
         {
             case HttpAnswer.Accepted accepted:
                 accepted.Password?.Dispose();
-                return Found(accepted, address, url);
+                return await FindDomainProblemAsync(cancellationToken) is { } problem
+                    ? new LookupResult(LookupOutcome.TemporarilyUnavailable, [], problem)
+                    : Found(accepted, address, url);
             case HttpAnswer.Refused { IsTemporary: false } refused:
                 return new LookupResult(LookupOutcome.NoSuchUser, [], $"{url}: {refused.Words.Text}");
             case HttpAnswer.Refused refused:
@@ -99,6 +114,28 @@ public sealed class HttpUserDirectory : IDirectoryProvider
     }
 
     public ValueTask DisposeAsync() => _services.DisposeAsync();
+
+    // Behind nginx, many services accept every recipient, and leave the rule against relaying to the mail server. That server trusts the proxy.
+    private async ValueTask<string?> FindDomainProblemAsync(CancellationToken cancellationToken)
+    {
+        if (!_domains.IsEmpty || HasChainDomains || (_refusedAt is { } at && _time.GetElapsedTime(at.Value) < ProbeEvery))
+        {
+            return null;
+        }
+
+        var (answer, url) = await AskAsync(Foreigner, RequestHeaders.OfLookUp(Foreigner), cancellationToken);
+        switch (answer)
+        {
+            case HttpAnswer.Refused { IsTemporary: false }:
+                _refusedAt = new(_time.GetTimestamp());
+                return null;
+            case HttpAnswer.Accepted accepted:
+                accepted.Password?.Dispose();
+                return $"{url} also accepts {Foreigner}, so the proxy would be an open relay: name your domains in HttpAuth:Domains";
+            default:
+                return $"{url} does not refuse {Foreigner}: let it do so, or name your domains in HttpAuth:Domains";
+        }
+    }
 
     // Finds a user without checking the password. The user is looked up as a mail recipient, because every other auth_http request needs a password.
     private async ValueTask<AuthenticationResult> AnswerVouchedAsync(AuthenticationRequest request, CancellationToken cancellationToken)

@@ -9,7 +9,7 @@ public sealed class StaticDirectoryOptions
     /// <summary>Password of all users, with its scheme: {PLAIN}secret.</summary>
     public string Password { get; set; } = "";
 
-    /// <summary>Local domains. Empty: every domain is local.</summary>
+    /// <summary>Local domains. Required with an MX or LMTP listener. Empty: every domain is local.</summary>
     public List<string> Domains { get; set; } = [];
 
     public IEnumerable<string> Validate(string path) =>

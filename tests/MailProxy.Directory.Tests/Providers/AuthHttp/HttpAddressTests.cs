@@ -35,6 +35,22 @@ public sealed class HttpAddressTests
     }
 
     [Theory]
+    [InlineData("OK", LookupOutcome.TemporarilyUnavailable)]
+    [InlineData("Unknown domain", LookupOutcome.Found)]
+    public async Task Without_domains_the_service_must_refuse_foreign_ones(string toOthers, LookupOutcome expected)
+    {
+        await using var service = new AuthHttpService(request => Answer(
+            $"Auth-Status: {(request["Auth-SMTP-To"]!.Contains("example.org", StringComparison.Ordinal) ? "OK" : toOthers)}"));
+        await using var rig = new HttpAuthRig(new HttpAuthOptions { Urls = [service.Url], LookUp = HttpLookUp.Auth });
+        foreach (var user in new[] { "alice", "bob" })
+        {
+            Assert.Equal(expected, (await rig.Directory.LookUpAsync($"{user}@example.org", default)).Outcome);
+        }
+
+        Assert.Equal(expected == LookupOutcome.Found ? 3 : 4, service.Requests.Count);
+    }
+
+    [Theory]
     [InlineData("someone@example.net", "", "someone@example.net")]
     [InlineData("bob@example.org, Some.One@example.net", "bob@example.org", "Some.One@example.net")]
     [InlineData("bob@example.org", "bob@example.org", "")]
