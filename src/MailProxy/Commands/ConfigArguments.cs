@@ -52,6 +52,18 @@ internal sealed class ConfigArguments
             {
                 result.AddError(problem);
             }
+
+            // After "--set NAME VALUE", or a value with a blank, the rest is taken for the file. It may be a password, so no error repeats it.
+            var overrides = result.GetResult(_set)?.Tokens ?? [];
+            foreach (var (index, _) in overrides.Index().Where(one => one.Item.Value.IndexOf('=', StringComparison.Ordinal) <= 0))
+            {
+                result.AddError($"--set number {index + 1}: write it as Section:Key=value, in one argument.");
+            }
+
+            if (overrides.Count > 0 && _plain is not null && result.GetValue(_plain) is { Exists: false })
+            {
+                result.AddError("There is no file with the name in the argument FILE. If a value of --set has a blank, put it in quotation marks.");
+            }
         });
     }
 

@@ -11,6 +11,7 @@ internal static class MailProxyCommand
     {
         var remote = new RemoteOptions();
         var root = Create(remote);
+        var typed = args;
         args = CommandWords.Translate(root, args);
 
         // The parser would read a file for "--to @example.org".
@@ -21,7 +22,7 @@ internal static class MailProxyCommand
         if (url is null && (isWrong || command is null || parsed.Action != command.Action))
         {
             remote.ShortenHelp(isRemote: command is not null || parsed.CommandResult.Command is RootCommand);
-            return await InvokeAsync(parsed);
+            return await InvokeAsync(parsed, typed);
         }
 
         await using var terminal = Terminal.Open(parsed);
@@ -34,7 +35,7 @@ internal static class MailProxyCommand
     public static Task<int> RunProxyAsync(string[] args)
     {
         var root = new RootCommand(Description) { CreateProxy() };
-        return InvokeAsync(root.Parse(CommandWords.Translate(root, args)));
+        return InvokeAsync(root.Parse(CommandWords.Translate(root, args)), args);
     }
 
     /// <summary>
@@ -73,7 +74,7 @@ internal static class MailProxyCommand
         return root;
     }
 
-    private static async Task<int> InvokeAsync(ParseResult parsed)
+    private static async Task<int> InvokeAsync(ParseResult parsed, string[] typed)
     {
         var command = parsed.CommandResult.Command;
         var wrongUsage = RemoteCommands.Find(parsed)?.Operation.FailureCode ?? 2;
@@ -83,7 +84,7 @@ internal static class MailProxyCommand
         var lacksCommand = isWrong && command.Action is null && parsed.UnmatchedTokens.Count == 0 && parsed.Errors.Count == 1;
         if (isWrong && !lacksCommand)
         {
-            return await CommandOutput.RefuseAsync(string.Join('\n', UsageError.Lines(parsed)), wrongUsage);
+            return await CommandOutput.RefuseAsync(string.Join('\n', UsageError.Lines(parsed, typed)), wrongUsage);
         }
 
         if (command is RootCommand && (lacksCommand || parsed.Action is HelpAction))

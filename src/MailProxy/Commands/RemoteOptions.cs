@@ -53,8 +53,7 @@ internal sealed class RemoteOptions
         var failure = RemoteCommands.Find(parsed)?.Operation.FailureCode ?? 1;
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
         {
-            var shown = SettingSecrets.HideInAddress(text);
-            return await CommandOutput.RefuseAsync($"--api: '{shown}' is not a URL like https://proxy-1.internal:8443.", failure);
+            return await CommandOutput.RefuseAsync($"--api (or {UrlVariable}): this is not a URL like https://proxy-1.internal:8443.", failure);
         }
 
         if (RemoteCommands.Refusal(parsed) is { } refusal)

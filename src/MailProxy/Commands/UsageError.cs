@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace MailProxy.Commands;
 
-/// <summary>Explains a wrong command line in at most five lines.</summary>
+/// <summary>Explains a wrong command line in at most five lines. A refused word may be a password, so it is named by its position.</summary>
 internal static partial class UsageError
 {
     private const int MostErrors = 4;
@@ -27,12 +27,13 @@ internal static partial class UsageError
     public static bool IsWrong(ParseResult parsed) =>
         parsed.Errors.Count > 0 || MistakenOption(parsed) is not null || AsksHelpForUnknownCommand(parsed);
 
-    public static IEnumerable<string> Lines(ParseResult parsed)
+    /// <param name="typed">The program's arguments.</param>
+    public static IEnumerable<string> Lines(ParseResult parsed, string[] typed)
     {
         var path = RemoteCommands.PathOf(parsed);
         var problems = (MistakenOption(parsed) ?? parsed.UnmatchedTokens.ElementAtOrDefault(0)) is { } word
-            ? [Unknown(parsed.CommandResult.Command, path, word)]
-            : parsed.Errors.Select(error => error.Message).Distinct().Take(MostErrors);
+            ? [Unknown(parsed.CommandResult.Command, path, word, typed)]
+            : parsed.Errors.Select(error => WithPositions(error.Message, parsed, typed)).Distinct().Take(MostErrors);
         return [.. problems, $"For the usage, run: {Join("mailproxy", path, "--help")}"];
     }
 
@@ -51,10 +52,35 @@ internal static partial class UsageError
 
     private static bool TakesOnlyCommands(Command command) => command.Subcommands.Count > 0 && command.Arguments.Count == 0;
 
-    private static string Unknown(Command command, string path, string word)
+    private static string Unknown(Command command, string path, string word, string[] typed)
     {
-        var problem = $"'{Join("mailproxy", path)}' has no {KindOf(command, word)} '{word}'.";
-        return HintFor(command, path, word) is { } hint ? $"{problem} Did you mean '{hint}'?" : problem;
+        var problem = $"'{Join("mailproxy", path)}' has no {KindOf(command, word)}";
+        var name = word.StartsWith('-') ? word.Split('=')[0] : word;
+        if (HintFor(command, path, word) is { } hint)
+        {
+            return $"{problem} '{name}'. Did you mean '{hint}'?";
+        }
+
+        return LongOption().IsMatch(name) ? $"{problem} '{name}'." : $"{problem} like {PositionOf(word, typed)}.";
+    }
+
+    // The parser quotes the values that it refuses, and the name behind an "@" if there is no such file.
+    private static string WithPositions(string message, ParseResult parsed, string[] typed)
+    {
+        var values = parsed.Tokens.Where(token => token.Type == TokenType.Argument).Select(token => token.Value)
+            .Concat(typed.Where(word => word.StartsWith('@')).Select(word => word[1..]));
+        foreach (var value in values.Where(value => value.Length > 0).OrderByDescending(value => value.Length))
+        {
+            message = message.Replace($"'{value}'", $"({PositionOf(value, typed)})", StringComparison.Ordinal);
+        }
+
+        return message;
+    }
+
+    private static string PositionOf(string word, string[] typed)
+    {
+        var at = Array.LastIndexOf(typed, word) is >= 0 and var whole ? whole : Array.FindLastIndex(typed, one => one.EndsWith(word, StringComparison.Ordinal));
+        return at < 0 ? "a word in the file of arguments" : $"argument {at + 1}";
     }
 
     private static string KindOf(Command command, string word)
@@ -85,6 +111,9 @@ internal static partial class UsageError
     }
 
     private static string Join(params string[] words) => string.Join(' ', words.Where(word => word.Length > 0));
+
+    [GeneratedRegex("^--[a-z-]+$")]
+    private static partial Regex LongOption();
 
     [GeneratedRegex("^(-[A-Za-z]$|--[A-Za-z][A-Za-z0-9-]*(=|$))")]
     private static partial Regex OptionName();

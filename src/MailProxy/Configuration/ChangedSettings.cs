@@ -4,10 +4,22 @@ namespace MailProxy.Configuration;
 internal static class ChangedSettings
 {
     /// <param name="folder">The folder of the configuration file, against which the defaults' file names are resolved too.</param>
-    public static IEnumerable<string> LinesOf(INodeConfig config, string folder) =>
-        OfSection(config, DefaultsOf(config.GetType(), folder), "", folder);
+    public static IEnumerable<string> LinesOf(INodeConfig config, string folder)
+    {
+        var errors = config.Validate().ToList();
+        foreach (var (path, text, isText) in OfSection(config, DefaultsOf(config.GetType(), folder), "", folder))
+        {
+            // A refused value has no known form, so a password may be anywhere in it. Files need not exist here.
+            var isRefused = isText && !ConfigPaths.NamesFile(path) && errors.Exists(error => IsAbout(error, path, text));
+            var shown = isRefused ? SettingSecrets.Hidden : isText ? SettingSecrets.Hide(path, text) : text;
+            yield return $"{path} = {PrintableText.Of(shown)}".TrimEnd();
+        }
+    }
 
-    private static IEnumerable<string> OfSection(object section, object defaults, string prefix, string folder)
+    private static bool IsAbout(string error, string path, string text) =>
+        text.Length > 0 && SettingNames.IsAtOrBelow(path, SettingOrigins.PathOf(error)) && error.Contains($"'{text}'", StringComparison.Ordinal);
+
+    private static IEnumerable<(string Path, string Text, bool IsText)> OfSection(object section, object defaults, string prefix, string folder)
     {
         foreach (var property in SettingNames.Of(section.GetType()))
         {
@@ -18,7 +30,7 @@ internal static class ChangedSettings
         }
     }
 
-    private static IEnumerable<string> Of(object? value, object? usual, string path, string folder)
+    private static IEnumerable<(string Path, string Text, bool IsText)> Of(object? value, object? usual, string path, string folder)
     {
         if (value is not null && SettingNames.IsSection(value.GetType()))
         {
@@ -42,7 +54,7 @@ internal static class ChangedSettings
             return [];
         }
 
-        return [$"{path} = {PrintableText.Of(value is string ? SettingSecrets.Hide(path, text) : text)}".TrimEnd()];
+        return [(path, text, value is string)];
     }
 
     private static object DefaultsOf(Type section, string folder)

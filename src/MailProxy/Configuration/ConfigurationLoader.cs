@@ -123,7 +123,7 @@ internal static class ConfigurationLoader
             var equals = text.IndexOf('=', StringComparison.Ordinal);
             if (equals <= 0)
             {
-                errors.Add($"--set {SettingSecrets.HideInAddress(text)}: write it as Section:Key=value.");
+                errors.Add("--set: write it as Section:Key=value.");
                 continue;
             }
 

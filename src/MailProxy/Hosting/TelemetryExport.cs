@@ -54,9 +54,9 @@ internal sealed class TelemetryExport : IDisposable
         _faults.Dispose();
     }
 
-    // .NET never sends the login in a URL, and the exporter's errors would repeat it.
+    // A login or query in the URL is of no use to a collector, and the log would repeat it.
     private static string UrlOf(TelemetryOptions options) =>
-        new Uri(options.Collector).GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped).TrimEnd('/');
+        new Uri(options.Collector).GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
 
     private static void Configure(OtlpExporterOptions exporter, TelemetryOptions options, string signal)
     {

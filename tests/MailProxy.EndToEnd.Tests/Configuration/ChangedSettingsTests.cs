@@ -30,7 +30,9 @@ public sealed class ChangedSettingsTests : IDisposable
     [InlineData("Directory:Sql:ConnectionString=Host=db;Password=swordfish", "Directory:Sql:ConnectionString = (hidden)")]
     [InlineData("Telemetry:Headers:0=Authorization: swordfish", "Telemetry:Headers:0 = (hidden)")]
     [InlineData("Directory:HttpAuth:Urls:0=https://ann:p@ss@a.example/?key=1", "Directory:HttpAuth:Urls:0 = https://(hidden)@a.example/?(hidden)")]
-    [InlineData("Consul:Address=ann:swordfish@a.example:8500", "Consul:Address = (hidden)@a.example:8500")]
+    [InlineData("Consul:Address=ann:swordfish@a.example:8500", "Consul:Address = (hidden)")]
+    [InlineData("Relay:Smarthost=a.example:587:ann:swordfish", "Relay:Smarthost = (hidden)")]
+    [InlineData("Shared:Servers:0=a.example:6379 swordfish", "Shared:Servers:0 = (hidden)")]
     [InlineData("Relay:Postmaster=ann@a.example", "Relay:Postmaster = ann@a.example")]
     [InlineData("Homes:Query=SELECT a::text WHERE b = @user AND c ? 'd'", "Homes:Query = SELECT a::text WHERE b = @user AND c ? 'd'")]
     public void A_changed_setting_is_listed_without_its_secret(string setting, string line) => Assert.Contains(line, LinesOf<ProxyConfig>(setting));

@@ -15,7 +15,7 @@ namespace MailProxy.EndToEnd.Tests.Configuration;
 /// </summary>
 public sealed class EverySettingTests : IDisposable
 {
-    private const string Proxy = """
+    internal const string Proxy = """
         {
           "Node": { "Name": "proxy-1", "HostName": "mail.example.org" },
           "Transport": "portable",
@@ -26,7 +26,7 @@ public sealed class EverySettingTests : IDisposable
         }
         """;
 
-    private const string Store = """
+    internal const string Store = """
         {
           "Node": { "Name": "store-1", "HostName": "store-1.mail.example.org" },
           "Store": { "Data": "data" },
@@ -139,7 +139,7 @@ public sealed class EverySettingTests : IDisposable
     }
 
     // Returns the paths of all sections, lists, list entries, and the settings in them.
-    private static IEnumerable<string> Paths(Type section, string prefix = "") => SettingNames.Of(section).SelectMany(property =>
+    internal static IEnumerable<string> Paths(Type section, string prefix = "") => SettingNames.Of(section).SelectMany(property =>
     {
         var path = prefix + property.Name;
         var type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;

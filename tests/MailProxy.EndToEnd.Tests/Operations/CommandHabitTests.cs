@@ -61,11 +61,11 @@ public sealed class CommandHabitTests
     [InlineData("sessions --jsn", "'mailproxy sessions' has no option '--jsn'. Did you mean '--json'?")]
     [InlineData("check --conect", "'mailproxy check' has no option '--conect'. Did you mean '--connect'?")]
     [InlineData("stores drain --dryrun a", "'mailproxy stores drain' has no option '--dryrun'. Did you mean '--dry-run'?")]
-    [InlineData("route a b", "'mailproxy route' has no further argument 'b'.")]
+    [InlineData("route a b", "'mailproxy route' has no further argument like argument 3.")]
     [InlineData("route", "Required argument 'USER' missing for command: 'route'.")]
     public void A_typo_gets_a_hint_only_if_one_is_near(string typed, string problem)
     {
-        var lines = UsageError.Lines(MailProxyCommand.ParseRemote(typed.Split(' '))).ToList();
+        var lines = UsageError.Lines(MailProxyCommand.ParseRemote(typed.Split(' ')), typed.Split(' ')).ToList();
         Assert.Equal(problem, lines[0]);
         Assert.Matches("^For the usage, run: mailproxy [a-z ]*--help$", Assert.Single(lines[1..]));
     }

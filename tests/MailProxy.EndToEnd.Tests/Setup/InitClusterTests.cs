@@ -239,7 +239,7 @@ public sealed class InitClusterTests : IDisposable
     [InlineData("\"HostName\"", "\"Hostnam\"", "Did you mean HostName?")]
     [InlineData("\"HostName\"", """ "Store": { "Node": { "Name": "a" } }, "HostName" """, "Store:Node")]
     [InlineData("\"HostName\"", """ "Proxy": { "Limits": { "Hops": 0 } }, "HostName" """, "Limits:Hops")]
-    [InlineData("\"HostName\"", """ "Proxy": { "Relay": { "Smarthost": "a:b@c.example" } }, "HostName" """, "'(hidden)@c.example'")]
+    [InlineData("\"HostName\"", """ "Proxy": { "Relay": { "Smarthost": "a:b@c.example" } }, "HostName" """, "Relay:Smarthost: '(hidden)'")]
     [InlineData("\"HostName\"", """ "Proxy": { "Tls": { "Certificate": "gone.pem" } }, "HostName" """, "there is no file")]
     [InlineData("\"HostName\"", """ "Proxy": { "Tls": { "Certificate": "a'$(b)" } }, "HostName" """, "name a file beside")]
     public void A_wrong_file_is_refused_before_anything_is_written(string right, string wrong, string error)

@@ -11,9 +11,9 @@ internal sealed class ConfigFile
     private readonly List<string> _errors = [];
     private readonly ConfigText _text;
 
-    private ConfigFile(ConfigText text)
+    private ConfigFile(ConfigText text, string folder)
     {
-        _text = text;
+        (_text, Folder) = (text, folder);
         var json = new Utf8JsonReader(text.Octets, Lenient);
         json.Read();
         if (json.TokenType != JsonTokenType.StartObject)
@@ -34,6 +34,9 @@ internal sealed class ConfigFile
     /// </summary>
     public IReadOnlyDictionary<string, string?> Values => _values;
 
+    /// <summary>The folder of the file.</summary>
+    public string Folder { get; }
+
     /// <summary>An error for each setting that occurs twice in the file.</summary>
     public IReadOnlyList<string> Errors => _errors;
 
@@ -46,7 +49,7 @@ internal sealed class ConfigFile
         var text = ConfigText.Read(path);
         try
         {
-            return new ConfigFile(text);
+            return new ConfigFile(text, Path.GetDirectoryName(Path.GetFullPath(path))!);
         }
         catch (JsonException exception)
         {

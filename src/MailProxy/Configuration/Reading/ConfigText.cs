@@ -1,9 +1,10 @@
+using System.Text.RegularExpressions;
 using MailProxy.Directory.Providers.File;
 
 namespace MailProxy.Configuration.Reading;
 
 /// <summary>The text of a configuration file. The text is UTF-8 with LF, whatever the file's encoding and line ends are.</summary>
-internal sealed class ConfigText(byte[] octets, string? warning)
+internal sealed partial class ConfigText(byte[] octets, string? warning)
 {
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
@@ -48,9 +49,13 @@ internal sealed class ConfigText(byte[] octets, string? warning)
         // The mistake may begin one octet before the reported position. For example, in {{ only the second brace is a syntax error.
         var at = Math.Min(start + column, octets.Length);
         var reason = JsonSlip.FindAt(octets.AsSpan(at)) ?? JsonSlip.FindAt(octets.AsSpan(Math.Max(at - 1, 0)))
-            ?? exception.Message.Split(" LineNumber:")[0].TrimEnd('.');
+            ?? QuotedText().Replace(exception.Message.Split(" LineNumber:")[0].TrimEnd('.'), "this ");
         return $"this is not JSON: line {line + 1}, column {column + 1}: {reason}.";
     }
+
+    // For a word without quotation marks, the parser repeats all the rest of the file.
+    [GeneratedRegex("^'.{2,}' (?=is an invalid )", RegexOptions.Singleline)]
+    private static partial Regex QuotedText();
 
     private static byte[] ReadOctets(string path)
     {

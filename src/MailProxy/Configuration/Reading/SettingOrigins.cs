@@ -16,8 +16,7 @@ internal sealed class SettingOrigins(ConfigFile file, IReadOnlyDictionary<string
     /// </summary>
     public IReadOnlyList<string> Place(IEnumerable<string> sentences) =>
         [.. sentences.Select(sentence => (Sentence: sentence, Line: LineOf(PathOf(sentence)))).OrderBy(entry => entry.Line)
-            .Select(entry => Prefix(PathOf(entry.Sentence), entry.Line) + entry.Sentence)
-            .Select(sentence => SettingSecrets.HideInMessage(sentence, settings.AsEnumerable()))];
+            .Select(entry => Prefix(PathOf(entry.Sentence), entry.Line) + QuotedValues.Hide(entry.Sentence, settings.AsEnumerable(), file.Folder))];
 
     /// <summary>Returns the setting at the beginning of an error or warning, such as <c>Listeners:0:Port</c>.</summary>
     public static string PathOf(string sentence) => sentence.Split(": ", 2)[0];

@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace MailProxy.Configuration.Reading;
 
-/// <summary>Keeps the passwords and keys in a configuration out of what is printed or logged.</summary>
+/// <summary>Keeps the passwords and keys in a configuration out of the list of its settings.</summary>
 internal static partial class SettingSecrets
 {
-    private const string Hidden = "(hidden)";
+    public const string Hidden = "(hidden)";
 
     /// <summary>Returns the value of a setting as it may be shown.</summary>
     public static string Hide(string path, string text)
@@ -15,22 +15,8 @@ internal static partial class SettingSecrets
         return SettingNames.MayHoldSecret(name) ? Hidden : HideInAddress(text);
     }
 
-    /// <summary>Returns an error or warning without the secrets of the addresses that it quotes.</summary>
-    /// <param name="settings">All values of the configuration, by their paths.</param>
-    public static string HideInMessage(string message, IEnumerable<KeyValuePair<string, string?>> settings)
-    {
-        // This variable stands in for Consul:Address.
-        var values = settings.Select(setting => setting.Value).Append(Environment.GetEnvironmentVariable("CONSUL_HTTP_ADDR"));
-        foreach (var value in values.OfType<string>())
-        {
-            message = message.Replace($"'{value}'", $"'{HideInAddress(value)}'", StringComparison.Ordinal);
-        }
-
-        return message;
-    }
-
     /// <summary>Returns an address without its login and options, and any other text as it is.</summary>
-    public static string HideInAddress(string text)
+    private static string HideInAddress(string text)
     {
         // The value is not validated, so it may be an address in another program's form, or have a password that is not escaped.
         var address = Address().Match(text);

@@ -46,7 +46,7 @@ internal sealed class OwnSettings(ClusterFile cluster, MachineFolder folder)
             // What only the machine has is checked there, by its install script.
             var errors = ConfigurationLoader.LoadWithoutValidation<T>(config, [], withEnvironment: false).Validate();
             Refuse(errors.Where(error => !elsewhere.Contains(SettingOrigins.PathOf(error), StringComparer.OrdinalIgnoreCase))
-                .Select(error => SettingSecrets.HideInMessage(error, values))
+                .Select(error => QuotedValues.Hide(error, values, draft.FullName))
                 .Select(error => error.Replace(draft.FullName, Path.GetDirectoryName(cluster.FullName), StringComparison.Ordinal)));
         }
         finally
