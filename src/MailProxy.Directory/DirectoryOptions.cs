@@ -64,6 +64,12 @@ public sealed class DirectoryOptions : ProviderOptions
     public override IEnumerable<string> Validate(string path)
     {
         PassOn();
+        foreach (var (index, link) in Chain.Index())
+        {
+            var stores = Chain.Skip(index + 1).Where(later => later.IsStore && link.HasSameUsersAs(later));
+            link.File.UnlistedDomains = [.. stores.SelectMany(later => later.Store.Domains)];
+        }
+
         var errors = !IsChain
             ? base.Validate(path)
                 .Concat(IsOAuth && OAuth.Users.Length > 0
@@ -123,9 +129,7 @@ public sealed class DirectoryOptions : ProviderOptions
     {
         foreach (var (index, link) in Chain.Index().Where(entry => IsChain && entry.Item.IsStore))
         {
-            bool HasSameUsers(ChainLinkOptions other) => link.Domains.Count + other.Domains.Count == 0
-                || link.Domains.Intersect(other.Domains, StringComparer.OrdinalIgnoreCase).Any();
-            if (Chain.Skip(index + 1).FirstOrDefault(other => !other.IsOAuth && HasSameUsers(other)) is { } hidden)
+            if (Chain.Skip(index + 1).FirstOrDefault(other => !other.IsOAuth && link.HasSameUsersAs(other)) is { } hidden)
             {
                 yield return $"{path}:{nameof(Chain)}:{index}: the provider store answers for every name, so "
                     + $"'{hidden.EffectiveName}' would never be asked. Put store after it.";

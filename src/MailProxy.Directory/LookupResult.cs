@@ -12,10 +12,20 @@ public sealed record LookupResult(LookupOutcome Outcome, IReadOnlyList<Directory
     /// <summary>True if the provider has no list of users, and finds each address in its domains.</summary>
     public bool IsUnlisted { get; init; }
 
+    public AddressMatch Match { get; private init; }
+
     /// <summary>In a chain: the position of the provider that has found the address.</summary>
     public int Link { get; init; }
 
     internal static LookupResult OfUnlisted(DirectoryUser user, string detail) => new(LookupOutcome.Found, [user], detail) { IsUnlisted = true };
+
+    /// <summary>Notes the form in which the address was found, also in the text for operators.</summary>
+    internal LookupResult FoundBy(AddressMatch match) => match switch
+    {
+        AddressMatch.WithoutDetail => this with { Match = match, Detail = $"{Detail}, without its detail" },
+        AddressMatch.CatchAll => this with { Match = match, Detail = $"{Detail}, by the catch-all address of the domain" },
+        _ => this,
+    };
 }
 
 public enum LookupOutcome

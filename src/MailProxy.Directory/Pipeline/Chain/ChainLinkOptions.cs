@@ -16,6 +16,10 @@ public sealed class ChainLinkOptions : ProviderOptions
 
     internal override bool HasChainDomains => Domains.Count > 0;
 
+    /// <summary>True if the chain asks both providers about some domain.</summary>
+    internal bool HasSameUsersAs(ChainLinkOptions other) =>
+        Domains.Count + other.Domains.Count == 0 || Domains.Intersect(other.Domains, StringComparer.OrdinalIgnoreCase).Any();
+
     public override IEnumerable<string> Validate(string path)
     {
         foreach (var domain in Domains.Where(

@@ -219,9 +219,13 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
         foreach (var (link, name) in Questions(address, links.Where(link => link.Users is null)))
         {
             var answer = await (isFresh ? link.Provider.LookUpAfreshAsync(name, cancellationToken) : link.Provider.LookUpAsync(name, cancellationToken));
-            if (answer.Outcome is LookupOutcome.Found or LookupOutcome.TemporarilyUnavailable)
+            if (answer.Outcome == LookupOutcome.TemporarilyUnavailable || IsCloser(answer, result, name))
             {
-                return answer with { Detail = $"{link.Name}: {answer.Detail}", Link = links.TakeWhile(other => other != link).Count() };
+                result = answer with { Detail = $"{link.Name}: {answer.Detail}", Link = links.TakeWhile(other => other != link).Count() };
+                if (!MayBeOfLaterProvider(result, name))
+                {
+                    break;
+                }
             }
 
             // If one provider answers "no such user" and another "not our domain", the result is "no such user", because it is more specific.
@@ -232,6 +236,26 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
         }
 
         return result;
+    }
+
+    // A catch-all must not take the mail of a later provider's users, and jean not that of its jean-pierre. A plus sign always begins a detail.
+    private static bool MayBeOfLaterProvider(LookupResult found, string address) => found.Match switch
+    {
+        AddressMatch.CatchAll => true,
+        AddressMatch.WithoutDetail => !address.Contains('+', StringComparison.Ordinal),
+        _ => false,
+    };
+
+    private static bool IsCloser(LookupResult answer, LookupResult earlier, string address)
+    {
+        if (answer.Outcome != LookupOutcome.Found || earlier.Outcome != LookupOutcome.Found)
+        {
+            return answer.Outcome == LookupOutcome.Found;
+        }
+
+        return earlier.Match == AddressMatch.CatchAll
+            ? answer.Match != AddressMatch.CatchAll
+            : answer is { Match: AddressMatch.Whole, Users: [var user] } && LoginName.IsSame(user.Name, address);
     }
 
     // A group can have members in the domains of other providers. This method looks up these members.

@@ -7,10 +7,8 @@ internal ref struct AddressSearch(Span<byte> octets, string delimiters)
     private readonly Span<byte> _octets = octets;
     private readonly int _at = octets.LastIndexOf((byte)'@');
 
-    /// <summary>
-    /// A text for operators. It says how the most recently returned form differs from the original address, and is empty if they are the same.
-    /// </summary>
-    public string How { get; private set; } = "";
+    /// <summary>The form that was returned last.</summary>
+    public AddressMatch Match { get; private set; }
 
     private int _step;
 
@@ -33,7 +31,7 @@ internal ref struct AddressSearch(Span<byte> octets, string delimiters)
                 // Removes "+detail" in place: the user's name is shifted right until it ends just before the at sign.
                 _octets[..length].CopyTo(_octets[(_at - length)..]);
                 address = _octets[(_at - length)..];
-                How = ", without its detail";
+                Match = AddressMatch.WithoutDetail;
                 return true;
             }
         }
@@ -42,7 +40,7 @@ internal ref struct AddressSearch(Span<byte> octets, string delimiters)
         {
             _step = 3;
             address = _octets[_at..];
-            How = ", by the catch-all address of the domain";
+            Match = AddressMatch.CatchAll;
             return true;
         }
 

@@ -30,6 +30,9 @@ public sealed class FileDirectoryOptions
     /// <summary>The file's first user without a home, or null. <see cref="Validate"/> must be called first.</summary>
     internal string? Homeless { get; private set; }
 
+    /// <summary>In a chain: the domains in which a later provider takes every address, so that a catch-all here would get no mail.</summary>
+    internal IReadOnlyList<string> UnlistedDomains { get; set; } = [];
+
     /// <summary>Returns all errors in these settings and in the users' file.</summary>
     internal IEnumerable<string> Validate(string path, string delimiters)
     {
@@ -52,7 +55,10 @@ public sealed class FileDirectoryOptions
             Homes = [.. file.Table?.Homes.Select(home => (home.Home, $"{Path}: {home.Place}")) ?? []];
             Homeless = file.Table?.Homeless.Select(user => file.Table.UserOf(user).Name).FirstOrDefault();
             Elsewhere = file.Table?.Elsewhere is { } first ? $"{Path}: {first}" : null;
-            return [.. file.Errors.Select(error => $"{Path}: {error}")];
+            var hidden = UnlistedDomains.Where(domain => file.Table?.LookUp($"{Guid.NewGuid():N}@{domain}").Match == AddressMatch.CatchAll).Select(domain =>
+                $"{path}:{nameof(Path)}: the catch-all address @{domain} cannot work here, because only the stores know who else has a mailbox in that domain. "
+                + "Move it to the store.");
+            return [.. file.Errors.Select(error => $"{Path}: {error}"), .. hidden];
         }
         catch (Exception exception) when (FileContent.IsOfFile(exception))
         {

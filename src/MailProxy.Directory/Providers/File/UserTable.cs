@@ -74,7 +74,7 @@ internal sealed class UserTable(
         {
             if (MeaningOf(candidate) is { Kind: not AddressKind.Nobody } meaning)
             {
-                return Tell(meaning, candidate, search.How, address, depth);
+                return Tell(meaning, candidate, address, depth).FoundBy(search.Match);
             }
         }
 
@@ -131,14 +131,14 @@ internal sealed class UserTable(
 
     private AddressMeaning MeaningOf(ReadOnlySpan<byte> name) => names.Find(name) is >= 0 and var number ? meanings[number] : default;
 
-    private LookupResult Tell(AddressMeaning meaning, ReadOnlySpan<byte> address, string how, string asked, int depth)
+    private LookupResult Tell(AddressMeaning meaning, ReadOnlySpan<byte> address, string asked, int depth)
     {
         if (meaning.Kind != AddressKind.Several)
         {
             var user = UserOf(meaning.Index);
             var isName = names[users[meaning.Index].Name].SequenceEqual(address);
             return new LookupResult(
-                LookupOutcome.Found, [user], (isName ? "user" : meaning.Kind == AddressKind.Login ? $"alias of {user.Name}" : "alias of 1 user(s)") + how);
+                LookupOutcome.Found, [user], isName ? "user" : meaning.Kind == AddressKind.Login ? $"alias of {user.Name}" : "alias of 1 user(s)");
         }
 
         ReadOnlySpan<int> members = several.AsSpan(meaning.Index + 1, several[meaning.Index]);
@@ -171,7 +171,7 @@ internal sealed class UserTable(
         }
 
         var others = elsewhere.Count == 0 ? "" : $" and {elsewhere.Count} address(es) in other domains";
-        return new LookupResult(LookupOutcome.Found, found, $"alias of {found.Count} user(s){others}{how}") { Elsewhere = elsewhere };
+        return new LookupResult(LookupOutcome.Found, found, $"alias of {found.Count} user(s){others}") { Elsewhere = elsewhere };
     }
 }
 

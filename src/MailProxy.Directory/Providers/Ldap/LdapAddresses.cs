@@ -14,7 +14,7 @@ internal sealed class LdapAddresses(LdapDirectoryOptions options, LdapQueries qu
     /// </summary>
     public IEnumerable<LookupResult?> LookUp(LdapName name, Deadline deadline)
     {
-        foreach (var (form, how) in name.Forms(delimiters))
+        foreach (var (form, match) in name.Forms(delimiters))
         {
             var entries = queries.FindAddress(form, deadline);
             if (entries.Count == 0)
@@ -40,7 +40,7 @@ internal sealed class LdapAddresses(LdapDirectoryOptions options, LdapQueries qu
                 found = ResultOf(form, entries, everybody);
             }
 
-            yield return how.Length == 0 ? found : found with { Detail = found.Detail + how };
+            yield return found.FoundBy(match);
             yield break;
         }
 

@@ -28,20 +28,19 @@ internal sealed record LdapName(string Local, string Domain)
         : LowerCase.Of(defaultDomain.Length == 0 || text.Contains('@', StringComparison.Ordinal) ? text : $"{text}@{defaultDomain}");
 
     /// <summary>
-    /// Returns the forms in which this address is looked up, in this order: <c>user+detail@domain</c>, <c>user@domain</c>, <c>@domain</c>. Each form comes with
-    /// a text that describes it for operators.
+    /// Returns the forms in which this address is looked up, in this order: <c>user+detail@domain</c>, <c>user@domain</c>, <c>@domain</c>.
     /// </summary>
-    public IEnumerable<(LdapName Name, string How)> Forms(string delimiters)
+    public IEnumerable<(LdapName Name, AddressMatch Match)> Forms(string delimiters)
     {
-        yield return (this, "");
+        yield return (this, AddressMatch.Whole);
         if (new AddressName(Local, Domain).WithoutDetail(delimiters) is { } plain)
         {
-            yield return (this with { Local = plain.Local }, ", without its detail");
+            yield return (this with { Local = plain.Local }, AddressMatch.WithoutDetail);
         }
 
         if (Domain.Length > 0)
         {
-            yield return (this with { Local = "" }, ", by the catch-all address of the domain");
+            yield return (this with { Local = "" }, AddressMatch.CatchAll);
         }
     }
 }

@@ -16,7 +16,7 @@ internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, stri
         var found = new SqlExpansion();
         try
         {
-            var (by, members, how) = await FindAsync(name, cancellationToken);
+            var (by, members, match) = await FindAsync(name, cancellationToken);
             if (members.Count == 0)
             {
                 return await IsOursAsync(name, found, cancellationToken)
@@ -33,7 +33,7 @@ internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, stri
                 left.Tell(by.ToString(), found.Left);
             }
 
-            return Tell(by.ToString(), found, how);
+            return Tell(by.ToString(), found).FoundBy(match);
         }
         catch (SqlFaultException exception)
         {
@@ -41,7 +41,7 @@ internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, stri
         }
     }
 
-    private static LookupResult Tell(string name, SqlExpansion found, string how)
+    private static LookupResult Tell(string name, SqlExpansion found)
     {
         var missing = found.Left.Count == 0 ? "" : $"; unknown members: {string.Join(", ", found.Left)}";
         if (found.Users.Count + found.Elsewhere.Count == 0)
@@ -51,7 +51,7 @@ internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, stri
 
         var others = found.Elsewhere.Count == 0 ? "" : $" and {found.Elsewhere.Count} address(es) in other domains";
         var what = found.Count == 1 && found.Users.ContainsKey(name) ? "user" : $"alias of {found.Users.Count} user(s){others}";
-        return new LookupResult(LookupOutcome.Found, [.. found.Users.Values], what + how + missing)
+        return new LookupResult(LookupOutcome.Found, [.. found.Users.Values], what + missing)
         {
             Elsewhere = [.. found.Elsewhere],
             LacksMembers = found.Left.Count > 0,
@@ -61,31 +61,31 @@ internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, stri
     /// <summary>
     /// Looks up user+detail@domain, then user@domain, then @domain. Returns the first of these forms that is found, and the recipients for that form.
     /// </summary>
-    private async Task<(AddressName By, IReadOnlyList<SqlMember> Members, string How)> FindAsync(AddressName name, CancellationToken cancellationToken)
+    private async Task<(AddressName By, IReadOnlyList<SqlMember> Members, AddressMatch Match)> FindAsync(AddressName name, CancellationToken cancellationToken)
     {
         // The exact address is looked up first, because most addresses exist and one query is then enough.
         var exact = await ExactlyAsync(name, cancellationToken);
         var plain = name.WithoutDetail(delimiters);
         if (exact.Count > 0 && (plain is null || !await IsForAllAsync(name, exact, cancellationToken)))
         {
-            return (name, exact, "");
+            return (name, exact, AddressMatch.Whole);
         }
 
         if (plain is not null && await ExactlyAsync(plain, cancellationToken) is { Count: > 0 } found)
         {
-            return (plain, found, ", without its detail");
+            return (plain, found, AddressMatch.WithoutDetail);
         }
 
         if (exact.Count > 0 || await ExactlyAsync(name.CatchAll, cancellationToken) is not { Count: > 0 } all)
         {
-            return (name, exact, "");
+            return (name, exact, AddressMatch.CatchAll);
         }
 
         // The AddressQuery does not return this address, but the UserQuery may know it as a user. Mail for a user must not go to the catch-all address.
         var own = plain ?? name;
         return await KnownAsync(own, cancellationToken) is { } user
-            ? (own, [new SqlMember(user.Name, own, user, IsUser: true)], plain is null ? "" : ", without its detail")
-            : (name.CatchAll, all, ", by the catch-all address of the domain");
+            ? (own, [new SqlMember(user.Name, own, user, IsUser: true)], plain is null ? AddressMatch.Whole : AddressMatch.WithoutDetail)
+            : (name.CatchAll, all, AddressMatch.CatchAll);
     }
 
     // Returns true if the recipients in "found" come from a catch-all. That is the case if the AddressQuery returns the same recipients for a made-up address
