@@ -45,6 +45,22 @@ internal static class PasswordLock
         return text == "x" || (isMarked && (!mayBeClear || mark > 0 || text.AsSpan().IndexOfAnyExcept('!', '*') < 0 || text is "*LK*" or "*NP*" or "*LOCKED*"));
     }
 
+    /// <summary>
+    /// True if the marks disable the whole account, and so also its application passwords, tokens and certificates. A bare mark in place of the main
+    /// password does not, if an application password is left: such a user only has no main password.
+    /// </summary>
+    public static bool DisablesAccount(IReadOnlyCollection<PasswordMark> passwords)
+    {
+        if (!passwords.Any(password => password.IsLocked))
+        {
+            return false;
+        }
+
+        var main = passwords.Where(password => password.IsMain).ToList();
+        var hasLockedHash = main.Exists(password => password.HasHash) && main.TrueForAll(password => password.IsLocked);
+        return hasLockedHash || passwords.All(password => password.IsLocked);
+    }
+
     private static bool IsLocked(string scheme, string value, out PasswordHash? beneath)
     {
         beneath = null;
@@ -74,3 +90,7 @@ internal static class PasswordLock
     private static PasswordHash? Parse(string stored) =>
         PasswordParser.TryParse(stored.StartsWith('$') ? $"{{CRYPT}}{stored}" : stored, out var hash, out _) && hash is not PlainPassword ? hash : null;
 }
+
+/// <param name="IsMain">False for an application password.</param>
+/// <param name="HasHash">False if there is only a mark.</param>
+internal readonly record struct PasswordMark(bool IsMain, bool IsLocked, bool HasHash);

@@ -15,6 +15,11 @@ internal sealed record StoredPassword(
 
     public static readonly string[] KnownProtocols = ["imap", "pop3", "submission", "sieve", "http"];
 
+    /// <summary>True if the directory has only a mark, and <see cref="Hash"/> is a decoy.</summary>
+    public bool IsBareMark { get; init; }
+
+    public PasswordMark Mark => new(Label.Length == 0, IsLocked, !IsBareMark);
+
     public bool IsFor(string protocol) => Protocols is null || Protocols.Contains(protocol, StringComparer.OrdinalIgnoreCase);
 
     public static bool IsLabel(string text) => text.Length is > 0 and <= LabelLength && !string.IsNullOrWhiteSpace(text) && !text.Any(char.IsControl);

@@ -125,8 +125,7 @@ public sealed class FileUserDirectory : IDirectoryProvider
 
             if (matches && password.IsLocked)
             {
-                return new AuthenticationResult(
-                    AuthenticationOutcome.Disabled, record.User, $"the password of {record.User.Name} is locked by a prefix like ! or *");
+                return Locked(record);
             }
 
             if (matches)
@@ -150,19 +149,22 @@ public sealed class FileUserDirectory : IDirectoryProvider
             ? TooMany
             : new AuthenticationResult(outcome, Detail: detail);
 
-    private static AuthenticationResult Vouch(UserTable table, UserRecord known, bool isInspection)
-    {
-        var passwords = isInspection ? known.Passwords : [];
-        return passwords.Length > 0 && Array.TrueForAll(passwords, password => password.IsLocked)
-            ? new AuthenticationResult(AuthenticationOutcome.Disabled, known.User, "the password is locked by a prefix like ! or *")
-            : Judge(table, known, "", "password not checked", passwords is [{ Label: "", IsExpired: true }]);
-    }
+    private static AuthenticationResult Vouch(UserTable table, UserRecord known, bool isInspection) =>
+        Judge(table, known, "", "password not checked", isInspection && known.Passwords is [{ Label: "", IsExpired: true }]);
+
+    private static AuthenticationResult Locked(UserRecord record) =>
+        new(AuthenticationOutcome.Disabled, record.User, $"the password of {record.User.Name} is locked by a prefix like ! or *");
 
     private static AuthenticationResult TooMany => new(AuthenticationOutcome.TemporarilyUnavailable, Detail: "too many passwords are waiting to be checked");
 
     /// <summary>Decides whether a user may log in, after the user's password or certificate was accepted.</summary>
     private static AuthenticationResult Judge(UserTable table, UserRecord owner, string authorizationId, string how, bool isExpired)
     {
+        if (owner.IsLocked)
+        {
+            return Locked(owner);
+        }
+
         if (owner.IsDisabled || isExpired)
         {
             return owner.IsDisabled

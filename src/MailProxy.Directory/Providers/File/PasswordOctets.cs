@@ -92,7 +92,7 @@ internal sealed class PasswordOctets
         // A password that cannot be parsed must be a locked one, because a file with any other invalid password is rejected when it is loaded. Nobody can log
         // in with a locked password.
         _ = PasswordLock.IsLocked(stored, mayBeClear: false, out hash);
-        return new StoredPassword(hash ?? DefaultDecoy.Value, IsLocked: true);
+        return new StoredPassword(hash ?? DefaultDecoy.Value, IsLocked: true) { IsBareMark = hash is null };
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

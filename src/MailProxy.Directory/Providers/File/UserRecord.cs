@@ -10,6 +10,10 @@ internal readonly struct UserRecord(UserTable table, int index) : IEquatable<Use
     /// <summary>True if the user is disabled. A disabled user cannot log in, but still gets mail.</summary>
     public bool IsDisabled => table.IsDisabled(index);
 
+    /// <summary>See <see cref="PasswordLock.DisablesAccount"/>.</summary>
+    public bool IsLocked => Array.Exists(Passwords, static password => password.IsLocked)
+        && PasswordLock.DisablesAccount(Array.ConvertAll(Passwords, static password => password.Mark));
+
     public bool MayActAs(UserRecord other) => table.MayActAs(index, other.Index);
 
     private int Index => index;

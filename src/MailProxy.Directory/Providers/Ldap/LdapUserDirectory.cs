@@ -212,13 +212,16 @@ public sealed class LdapUserDirectory : IDirectoryProvider
         return account is null ? new AuthenticationResult(AuthenticationOutcome.NoSuchUser, Detail: "no entry has this name")
             : account.IsDisabled || account.IsLocked
             ? new AuthenticationResult(AuthenticationOutcome.Disabled, account.User, $"marked as disabled in {account.Dn}")
-            : request.IsInspection && StoredPasswords.Parse(account.Passwords, account.AppPasswords) is { HasLocked: true } stored
-                && stored.All.All(password => password.IsLocked)
-                ? new AuthenticationResult(AuthenticationOutcome.Disabled, account.User, $"the password of {account.Dn} is locked by a prefix like ! or *")
+            : FindPasswordLock(account) is { } locked ? locked
             : request.IsInspection && account.IsExpired && account.AppPasswords.Count == 0
             ? new AuthenticationResult(AuthenticationOutcome.Expired, account.User, $"marked as expired in {account.Dn}")
             : new AuthenticationResult(AuthenticationOutcome.Authenticated, account.User, $"password not checked; {account.Dn}");
     }
+
+    private static AuthenticationResult? FindPasswordLock(LdapAccount account) =>
+        StoredPasswords.Parse(account.Passwords, account.AppPasswords).DisablesAccount
+            ? new(AuthenticationOutcome.Disabled, account.User, $"the password of {account.Dn} is locked by a prefix like ! or *")
+            : null;
 
     // Finds the user. If the LDAP server checks passwords (Mode bind), the password is checked here too, on the same thread. So the login waits only once for a
     // free thread.
@@ -314,6 +317,11 @@ public sealed class LdapUserDirectory : IDirectoryProvider
     private async Task<AuthenticationResult> AuthorizeAsync(
         LdapParts parts, LdapAccount owner, BindVerdict verdict, AuthenticationRequest request, CancellationToken cancellationToken)
     {
+        if (FindPasswordLock(owner) is { } locked)
+        {
+            return locked;
+        }
+
         var isDisabled = owner.IsDisabled || owner.IsLocked;
         if (isDisabled || (owner.IsExpired && !verdict.IsOfProgram))
         {

@@ -55,6 +55,9 @@ internal sealed record StoredPasswords(IReadOnlyList<StoredPassword> All, string
         return new StoredPasswords(all, problem, hasLocked);
     }
 
+    /// <summary>See <see cref="PasswordLock.DisablesAccount"/>. <see cref="All"/> lacks the bare marks.</summary>
+    public bool DisablesAccount => HasLocked && (All.Count == 0 || PasswordLock.DisablesAccount([.. All.Select(password => password.Mark)]));
+
     public override string ToString() => $"{All.Count} passwords";
 
     private static StoredPassword? Application(string value, ref bool hasLocked, out string? problem)

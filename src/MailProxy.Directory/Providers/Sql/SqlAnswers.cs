@@ -40,6 +40,11 @@ internal static class SqlAnswers
         try
         {
             SqlCandidate[] candidates = [.. rows.Values.Select(values => Candidate(new SqlUserRow(rows, values), protocol))];
+            if (PasswordLock.DisablesAccount(Array.ConvertAll(candidates, one => new PasswordMark(one.Label.Length == 0, one.IsLocked, one.Hash is not null))))
+            {
+                candidates = Array.ConvertAll(candidates, candidate => candidate with { IsAccountLocked = true });
+            }
+
             return candidates.Select(candidate => candidate.User.Name).Distinct().Count() > 1
                 ? ([], new SqlFault($"{query.Name} returns different users for one name", IsOfQuestion: true) { HasAnswered = true })
                 : (candidates, null);

@@ -22,5 +22,8 @@ internal sealed record SqlCandidate(
     /// </summary>
     public bool IsLocked { get; init; }
 
+    /// <summary>See <see cref="PasswordLock.DisablesAccount"/>. It is the same in all rows of a user.</summary>
+    public bool IsAccountLocked { get; init; }
+
     public bool MayBe(string other) => MayActAs.Contains(Everybody) || MayActAs.Contains(other);
 }

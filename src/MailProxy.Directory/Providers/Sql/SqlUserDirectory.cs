@@ -167,6 +167,9 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         await _checks.DisposeAsync();
     }
 
+    private static AuthenticationResult Locked(SqlCandidate candidate) =>
+        new(AuthenticationOutcome.Disabled, candidate.User, $"the password of {candidate.User.Name} is locked by a prefix like ! or *");
+
     private static AuthenticationResult Unavailable(string detail) => new(AuthenticationOutcome.TemporarilyUnavailable, Detail: detail);
 
     private static AuthenticationResult Unavailable(SqlFault fault) => Unavailable(fault.Text) with { HasAnswered = fault.HasAnswered };
@@ -184,7 +187,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         return fault is not null ? Unavailable(fault)
             : candidates.Count == 0 ? new AuthenticationResult(AuthenticationOutcome.NoSuchUser, Detail: $"{_queries.User.Name} returns no user")
             : new AuthenticationResult(
-                candidates[0].IsDisabled || (request.IsInspection && candidates.All(candidate => candidate.IsLocked)) ? AuthenticationOutcome.Disabled
+                candidates[0].IsDisabled || candidates[0].IsAccountLocked ? AuthenticationOutcome.Disabled
                     : request.IsInspection && candidates.All(candidate => candidate.IsExpired) ? AuthenticationOutcome.Expired
                     : AuthenticationOutcome.Authenticated,
                 candidates[0].User,
@@ -238,8 +241,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
             {
                 if (candidate.IsLocked)
                 {
-                    return new AuthenticationResult(
-                        AuthenticationOutcome.Disabled, candidate.User, $"the password of {candidate.User.Name} is locked by a prefix like ! or *");
+                    return Locked(candidate);
                 }
 
                 var label = candidate.Label.Length > 0 ? $", application password '{candidate.Label}'" : "";
@@ -299,6 +301,11 @@ public sealed class SqlUserDirectory : IDirectoryProvider
     /// <summary>Decides whether a user may log in, after the password was accepted.</summary>
     private async ValueTask<AuthenticationResult> JudgeAsync(SqlCandidate owner, AuthenticationRequest request, string how, CancellationToken cancellationToken)
     {
+        if (owner.IsAccountLocked)
+        {
+            return Locked(owner);
+        }
+
         if (owner.IsDisabled || owner.IsExpired)
         {
             return owner.IsDisabled
