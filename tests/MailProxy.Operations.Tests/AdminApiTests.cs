@@ -229,8 +229,8 @@ public sealed class AdminApiTests : IAsyncDisposable
     private async Task<Uri> StartAsync(bool token, bool tls = false)
     {
         var server = new AdminServer(
-            new IPEndPoint(IPAddress.Loopback, 0), () => token ? AdminToken.Of(Token) : null, tls ? _ => Handshake() : null, new AdminEndpoints(_node, _log).Map,
-            new LoggerFactory([_log.AsProvider()]));
+            new IPEndPoint(IPAddress.Loopback, 0), () => token ? AdminToken.Of(Token) : null, tls ? _ => Handshake() : null,
+            new AdminEndpoints(_node, _log).Map, new LoggerFactory([_log.AsProvider()]));
         _parts.Add(server);
         await server.StartAsync(CancellationToken.None);
         return new Uri($"{(tls ? "https" : "http")}://{server.EndPoint}");

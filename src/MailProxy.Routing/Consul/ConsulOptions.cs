@@ -124,13 +124,13 @@ public sealed class ConsulOptions
         {
             if (file.Length != 0 && !File.Exists(file))
             {
-                yield return $"{path}:{name} (or {variable}): there is no file {file}";
+                yield return $"{path}:{name} (or {variable}): there is no file '{file}'";
             }
         }
 
         if (effective.CaPath.Length != 0 && !System.IO.Directory.Exists(effective.CaPath))
         {
-            yield return $"{(CaPath.Length == 0 ? "CONSUL_CAPATH" : path + ":CaPath")}: there is no folder {effective.CaPath}";
+            yield return $"{(CaPath.Length == 0 ? "CONSUL_CAPATH" : path + ":CaPath")}: there is no folder '{effective.CaPath}'";
         }
 
         if (Token.Length != 0 && TokenFile.Length != 0)
@@ -145,12 +145,12 @@ public sealed class ConsulOptions
 
         if (effective.TokenFile.Length != 0 && !File.Exists(effective.TokenFile))
         {
-            yield return $"{(TokenFile.Length == 0 ? "CONSUL_HTTP_TOKEN_FILE" : path + ":TokenFile")}: there is no file {effective.TokenFile}";
+            yield return $"{(TokenFile.Length == 0 ? "CONSUL_HTTP_TOKEN_FILE" : path + ":TokenFile")}: there is no file '{effective.TokenFile}'";
         }
 
         if (effective.CaFile.Length != 0 && !File.Exists(effective.CaFile))
         {
-            yield return $"{(CaFile.Length == 0 ? "CONSUL_CACERT" : path + ":CaFile")}: there is no file {effective.CaFile}";
+            yield return $"{(CaFile.Length == 0 ? "CONSUL_CACERT" : path + ":CaFile")}: there is no file '{effective.CaFile}'";
         }
 
         if (ConsulKey.Problem(Prefix) is { } keyProblem)

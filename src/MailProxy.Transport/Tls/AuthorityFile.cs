@@ -78,7 +78,10 @@ internal sealed class AuthorityFile
         string Describe(CertificateFlaw flaw, X509Certificate2 flawed, string words = "") => CertificateRefusal.Of(flaw, peer, flawed, null, words);
     }
 
-    /// <summary>Returns a sentence without a full stop for each CRL that is missing, unusable or expires soon. The words do not change from day to day.</summary>
+    /// <summary>
+    /// Returns a sentence without a full stop for each CRL that is missing, unusable or expires soon.
+    /// The words do not change from day to day.
+    /// </summary>
     public IEnumerable<string> FindProblems(DateTimeOffset now)
     {
         if (_blocks == 0)

@@ -8,6 +8,7 @@ using MailProxy.Operations.Locks;
 using MailProxy.Testing;
 using MailProxy.WebConsole.Api;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -27,9 +28,9 @@ public sealed class ConsoleRevocationTests
         var token = AdminToken.Of(Token);
         var signIn = new ConsoleSignIn(() => token, () => null, _time);
         ClaimsPrincipal? page = null;
+        void OpenPage(HttpContext context) => page = context.User;
         var extension = new AdminExtension(
-            () => null, IsOpen: false, signIn, _ => { }, routes => routes.MapGet("/console", context => Task.FromResult(page = context.User)),
-            _ => Task.CompletedTask);
+            () => null, IsOpen: false, signIn, _ => { }, routes => routes.MapGet("/console", OpenPage), _ => Task.CompletedTask);
         await using var server = new AdminServer(new(IPAddress.Loopback, 0), () => token, null, _ => { }, NullLoggerFactory.Instance, extension);
         await server.StartAsync(CancellationToken.None);
         using var browser = NewBrowser(server.EndPoint.Port);

@@ -101,7 +101,7 @@ public sealed class TlsSettingsTests : IDisposable
             ["check", await SmallProxy.ConfigureAsync(_files.Folder, "auto", 1), .. settings.SelectMany(setting => new[] { "--set", setting })]);
         Assert.Equal(1, await check.ExitAsync());
         Assert.All(
-            ["5 errors", "'1.0' is not 1.2 or 1.3", "'aNULL' selects no cipher", "all of 'P-257'", "'TLS_FAST' is no cipher suite", "there is no folder"],
+            ["5 errors", "'1.0' is not 1.2 or 1.3", "'aNULL' selects no cipher", "all of 'P-257'", "CipherSuites: '(hidden)' is no cipher suite", "there is no folder"],
             text => Assert.Contains(text, check.Output, StringComparison.Ordinal));
     }
 

@@ -54,10 +54,11 @@ public sealed class SecretsInErrorsTests : IDisposable
     [InlineData("Consul:Address", "ftp://a.example:8501", "'(hidden)' is not")]
     [InlineData("Relay:Smarthost", "swordfish", "'(hidden)' is not")]
     [InlineData("Admin:TokenFile", "swordfish", "there is no file 'FOLDER/(hidden)'")]
+    [InlineData("Admin:TokenFile", "admin.token", "there is no file 'FOLDER/admin.token'")]
     [InlineData("Admin:TokenFile", "node.json", "'FOLDER/node.json': the token is")]
     [InlineData("Relay:Authorities", "ca/missing.pem", "There is no file 'FOLDER/ca/missing.pem'")]
     [InlineData("Limits:Idle", "soon", "'soon' is not a time")]
-    public void Only_a_file_that_exists_or_a_plain_word_in_a_harmless_setting_is_repeated(string name, string value, string error)
+    public void Only_a_files_name_or_a_plain_word_in_a_harmless_setting_is_repeated(string name, string value, string error)
     {
         File.WriteAllText(_folder.File("node.json"), "{}");
 

@@ -128,7 +128,8 @@ internal sealed class LinuxTls(LinuxConnection connection, TimeProvider time) : 
     {
         try
         {
-            return OpenSslSessionInfo.VerifiedChainOf(session) is [_, ..] chain ? trust.Admit(connection, chain, time.GetUtcNow()) : CertificateRefusal.Unreadable;
+            var chain = OpenSslSessionInfo.VerifiedChainOf(session);
+            return chain.Length > 0 ? trust.Admit(connection, chain, time.GetUtcNow()) : CertificateRefusal.Unreadable;
         }
         catch (CryptographicException)
         {

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace MailProxy.Configuration.Reading;
 
 /// <summary>
-/// Decides which values an error or warning may repeat: the name of a file that exists, and one plain word, unless the setting is for a secret, a secret's file
-/// or an address. Any other text may have a password anywhere, so no part of it is shown.
+/// Decides which values an error or warning may repeat: a file's name, and one plain word, unless the setting is for a secret or an address. Any other text
+/// may have a password anywhere, so no part of it is shown.
 /// </summary>
 internal static partial class QuotedValues
 {
@@ -59,7 +59,10 @@ internal static partial class QuotedValues
         }
 
         var file = Path.GetFullPath(value, folder);
-        if (Path.Exists(file) || (!isPrivate && IsPlain(value.Replace('/', '_'))))
+
+        // A secret in place of its file's name has no ending such as ".key".
+        var isName = IsPlain(value.Replace('/', '_')) && (!isPrivate || FileEnding().IsMatch(value));
+        if (isName || Path.Exists(file))
         {
             return sentence;
         }
@@ -70,8 +73,7 @@ internal static partial class QuotedValues
             existing = parent;
         }
 
-        sentence = HideQuoted(sentence.Replace(file, Path.Join(existing, Hidden), StringComparison.Ordinal), value);
-        return sentence.EndsWith($" {value}", StringComparison.Ordinal) ? sentence[..^value.Length] + Hidden : sentence;
+        return HideQuoted(sentence.Replace(file, Path.Join(existing, Hidden), StringComparison.Ordinal), value);
     }
 
     // Libraries quote parts of a value, also in small letters. The value may have quotation marks itself, so the longest part counts.
@@ -81,7 +83,7 @@ internal static partial class QuotedValues
         foreach (var open in quotes.Where(at => at == 0 || !char.IsLetterOrDigit(sentence[at - 1])))
         {
             var close = quotes.FindLast(at => at > open + 1 && value.Contains(sentence[(open + 1)..at], StringComparison.OrdinalIgnoreCase));
-            if (close > 0)
+            if (close > 0 && !File.Exists(sentence[(open + 1)..close]))
             {
                 return sentence[..(open + 1)] + Hidden + "'" + HideQuoted(sentence[(close + 1)..], value);
             }
@@ -89,6 +91,9 @@ internal static partial class QuotedValues
 
         return sentence;
     }
+
+    [GeneratedRegex(@"\.[a-z]+\z")]
+    private static partial Regex FileEnding();
 
     [GeneratedRegex("CONSUL_[A-Z_]+")]
     private static partial Regex ConsulVariable();
