@@ -52,11 +52,8 @@ public sealed record AuthenticationResult(AuthenticationOutcome Outcome, Directo
     /// <summary>Takes the store's verdict on an unchecked password. Null if wrong passwords are not counted for this login.</summary>
     public IPendingVerdict? Pending { get; init; }
 
-    /// <summary>
-    /// The text that replaces the user name in the log line about a refused login. If null, the log shows the name that the client sent
-    /// (<see cref="TypedName"/>).
-    /// </summary>
-    public string? LoggedName { get; init; }
+    /// <summary>True if the login is refused without a <see cref="User"/>, although the directory has an entry for the name.</summary>
+    public bool IsListed { get; init; }
 
     /// <summary>
     /// The time at which the client's token expires, or null if the time is not known. The cache does not keep the result of a login after the token has
@@ -69,6 +66,8 @@ public sealed record AuthenticationResult(AuthenticationOutcome Outcome, Directo
     /// server's signature in the last challenge (RFC 5802 3), and OAUTHBEARER sends its error there (RFC 7628 3.2.2).
     /// </summary>
     public ReadOnlyMemory<byte>? LastChallenge { get; init; }
+
+    internal AuthenticationResult OfListedUser() => User is null ? this with { IsListed = true } : this;
 }
 
 /// <param name="Text">The text for the user: one line of printable ASCII, not empty.</param>

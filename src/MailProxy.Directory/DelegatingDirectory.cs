@@ -41,6 +41,10 @@ public abstract class DelegatingDirectory(IDirectoryProvider inner) : IDirectory
     public virtual ValueTask<AuthenticationResult> InspectAsync(string user, string protocol, CancellationToken cancellationToken) =>
         Inner.InspectAsync(user, protocol, cancellationToken);
 
+    public bool HasDomainOf(string name) => Inner.HasDomainOf(name);
+
+    public virtual bool MayLog(string name, AuthenticationResult? answer) => Inner.MayLog(name, answer);
+
     public IEnumerable<string>? ListUsers() => Inner.ListUsers();
 
     public Task<UserListing> ListUsersAsync(CancellationToken cancellationToken) => Inner.ListUsersAsync(cancellationToken);

@@ -29,6 +29,9 @@ public interface IDirectoryProvider : IUserDirectory, IAsyncDisposable
     /// <summary>The domain that this directory adds to a name without one. Null or empty if it adds none.</summary>
     string? DefaultDomain => null;
 
+    /// <summary>True if the settings or the users' file list the domain of this name. No server is asked.</summary>
+    bool HasDomainOf(string name) => false;
+
     /// <summary>The names of all users, or null if this directory does not have them in memory.</summary>
     IEnumerable<string>? ListUsers() => null;
 

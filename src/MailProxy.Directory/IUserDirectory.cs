@@ -35,6 +35,10 @@ public interface IUserDirectory
     ValueTask<AuthenticationResult> InspectAsync(string user, string protocol, CancellationToken cancellationToken) =>
         AuthenticateAsync(AuthenticationRequest.ForInspection(user, protocol), cancellationToken);
 
+    /// <summary>True if the log may show a name whose login no password has confirmed.</summary>
+    /// <param name="answer">The answer to that login, or null if the directory was not asked.</param>
+    bool MayLog(string name, AuthenticationResult? answer) => true;
+
     /// <summary>Returns the users whose logins were recently delayed or refused because of wrong passwords.</summary>
     IReadOnlyList<HeldBack> HeldBack(Func<string, bool> isMeant) => [];
 

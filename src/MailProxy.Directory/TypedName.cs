@@ -37,6 +37,15 @@ public static class TypedName
         return name.Length > Longest ? text.Append("...").ToString() : text.ToString();
     }
 
+    /// <summary>Returns the reason for a failure without a name that must not be shown. Directories and stores often repeat the name.</summary>
+    public static string Without(string name, string reason)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(reason);
+        var parts = name.Split('@', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        return Array.Exists(parts, part => reason.Contains(part, StringComparison.OrdinalIgnoreCase)) ? Hidden : reason;
+    }
+
     // Returns true if the log can show a character without an escape. Letters of all scripts need no escape. If the name is cut inside a character, half a
     // surrogate pair remains, which must be escaped.
     private static bool IsPlain(char character) => character is not ('<' or '>') && char.GetUnicodeCategory(character)

@@ -20,14 +20,15 @@ public static class UserDirectoryFactory
     /// <param name="stores">For the provider store. Null if no login will be tried.</param>
     public static IDirectoryProvider Create(
         DirectoryOptions options, ILoggerFactory loggers, TimeProvider time, RedisCounts? shared = null, string masterSeparator = "",
-        IDirectoryWatch? watch = null, StoreCheck? stores = null)
+        IDirectoryWatch? watch = null, StoreCheck? stores = null, IKnownNames? known = null)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.PassOn();
         var directory = Unguarded(options, loggers, time, watch, stores);
 
         // Wrong passwords are not counted with the static provider, because that provider is only for tests and benchmarks.
-        return new ChallengingDirectory(directory is StaticUserDirectory ? directory : Guarded(), options.Challenge);
+        var challenging = new ChallengingDirectory(directory is StaticUserDirectory ? directory : Guarded(), options.Challenge);
+        return new LoggedNames(challenging, options.Guard.ShowUnknownUsers, known);
 
         IDirectoryProvider Guarded()
         {

@@ -26,6 +26,7 @@ public sealed class ProxyNode : IDisposable
         SharedParts? parts = null)
     {
         var (sharedSessions, health, sharedRates, relays) = parts ?? new();
+        KnownUsers = parts?.KnownUsers ?? new();
         var limits = settings.Limits;
         (_transport, _router, _relays) = (transport, router, relays);
         _ownHealth = health is null ? new StoreHealthMonitor(settings.Stores.Health, logger, time, random) : null;
@@ -77,7 +78,7 @@ public sealed class ProxyNode : IDisposable
 
     public ReferralCircles Circles { get; } = new();
 
-    public KnownUsers KnownUsers { get; } = new();
+    public KnownUsers KnownUsers { get; }
 
     public UnknownAddresses UnknownAddresses => _services.Shared.UnknownAddresses;
 
@@ -227,4 +228,8 @@ public sealed class ProxyNode : IDisposable
 /// <param name="Rates">Counts the messages that each user sends through all nodes. If null, only the messages through this node are counted.</param>
 /// <param name="Relays">The smarthosts (servers that take mail for other domains) to use if the settings name none.</param>
 public sealed record SharedParts(
-    ISharedSessions? Sessions = null, StoreHealthMonitor? Health = null, ISharedRates? Rates = null, IRelayPool? Relays = null);
+    ISharedSessions? Sessions = null, StoreHealthMonitor? Health = null, ISharedRates? Rates = null, IRelayPool? Relays = null)
+{
+    /// <summary>If null, the node keeps its own.</summary>
+    public KnownUsers? KnownUsers { get; init; }
+}

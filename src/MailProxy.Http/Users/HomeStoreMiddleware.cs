@@ -70,7 +70,8 @@ internal sealed class HomeStoreMiddleware(
             if (decision.Outcome != RouteOutcome.Routed || !decision.Store!.Ports.ContainsKey(Routing.Catalog.StoreService.Http))
             {
                 var outcome = decision.Outcome == RouteOutcome.Routed ? "store offers no http" : decision.Outcome.ToString();
-                logger.LogWarning("HTTP {User}: no store: {Outcome}, {Store}, {Detail}", user.Name, outcome, decision.StoreId, decision.Detail);
+                logger.LogWarning(
+                    "HTTP {User}: no store: {Outcome}, {Store}, {Detail}", authentication.LoggedNameOf(accepted), outcome, decision.StoreId, decision.Detail);
                 await Refusals.UnavailableAsync(context, decision.Outcome == RouteOutcome.Held ? RetryAfterHold : RetryAfterStore);
                 outcomes.Tell(context, OutcomeOf(decision), user.Name, decision.StoreId);
                 return;
@@ -116,7 +117,8 @@ internal sealed class HomeStoreMiddleware(
         if (!await uploads.AdmitAsync(context, user.Name, RetryAfterStore))
         {
             logger.LogInformation(
-                "HTTP {User}: not forwarded: the body is too large or incomplete, or the user has too many uploads at once", user.Name);
+                "HTTP {User}: not forwarded: the body is too large or incomplete, or the user has too many uploads at once",
+                authentication.LoggedNameOf(accepted));
             return null;
         }
 
@@ -132,7 +134,9 @@ internal sealed class HomeStoreMiddleware(
         using var token = login.Token;
         if (login is { IsNeeded: true, Token: null })
         {
-            logger.LogError("HTTP {User}: {Store} needs a token, but this proxy cannot sign any: set Stores:TokenKeyFile", user.Name, decision.StoreId);
+            logger.LogError(
+                "HTTP {User}: {Store} needs a token, but this proxy cannot sign any: set Stores:TokenKeyFile",
+                authentication.LoggedNameOf(accepted), decision.StoreId);
             await Refusals.UnavailableAsync(context, RetryAfterStore);
             return;
         }
@@ -180,7 +184,7 @@ internal sealed class HomeStoreMiddleware(
 
         logger.LogInformation(
             "HTTP {User} -> {Store} ({Reason}: {Detail}) {Method} {Status} in {Milliseconds:0} ms: {Path} from {Client}{Problem}",
-            user.Name, decision.StoreId, decision.Reason, decision.Detail, context.Request.Method, context.Response.StatusCode,
+            authentication.LoggedNameOf(accepted), decision.StoreId, decision.Reason, decision.Detail, context.Request.Method, context.Response.StatusCode,
             time.GetElapsedTime(started).TotalMilliseconds, PathOf(target), context.Connection.RemoteIpAddress, problem);
     }
 

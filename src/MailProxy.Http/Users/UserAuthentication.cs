@@ -63,6 +63,9 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
         return false;
     }
 
+    /// <summary>The name of an accepted user for the log. If only the store checks the password, the name is as the client has typed it.</summary>
+    public string LoggedNameOf(AuthenticationResult accepted) => directory.MayLog(accepted.User!.Name, accepted) ? accepted.User.Name : TypedName.Hidden;
+
     /// <summary>Checks a password that no store will get. It is refused if the directory leaves it to the store.</summary>
     public async ValueTask<AuthenticationResult> CheckAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
@@ -154,7 +157,13 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
 
     private void LogFailure(AuthenticationRequest request, AuthenticationResult result)
     {
-        var user = result.LoggedName ?? TypedName.ForLog(request.AuthenticationId);
+        var user = TypedName.ForLog(request.AuthenticationId);
+        if (!directory.MayLog(request.AuthenticationId, result))
+        {
+            user = TypedName.Hidden;
+            result = result with { Detail = TypedName.Without(request.AuthenticationId, result.Detail) };
+        }
+
         if (result.Outcome is AuthenticationOutcome.TemporarilyUnavailable or AuthenticationOutcome.Authenticated)
         {
             logger.LogWarning("HTTP: the directory cannot answer: {Detail} (user <{User}> from {Client})", result.Detail, user, request.Client?.Address);

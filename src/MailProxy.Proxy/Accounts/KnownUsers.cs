@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Accounts;
 /// Remembers whom the directory has known: half a million addresses by their hashes, and the last 100 by name.
 /// Thread-safe.
 /// </summary>
-public sealed class KnownUsers
+public sealed class KnownUsers : IKnownNames
 {
     public const int SampleSize = 100;
 
@@ -77,7 +77,7 @@ public sealed class KnownUsers
         }
     }
 
-    internal bool Has(string address)
+    public bool Has(string address)
     {
         var (row, hash) = PlaceOf(address);
         lock (_gate)
@@ -105,7 +105,7 @@ public sealed class KnownUsers
         }
     }
 
-    internal bool HasDomainOf(string address)
+    public bool HasDomainOf(string address)
     {
         var domain = SampledUser.DomainOf(address);
         lock (_gate)

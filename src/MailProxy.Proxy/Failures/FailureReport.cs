@@ -15,9 +15,6 @@ internal sealed record FailureReport(ProxyFailure Failure, string Reason, string
 
     public string? Address { get; init; }
 
-    /// <summary>The user's name for the log, or null to log the name that the client sent.</summary>
-    public string? LoggedName { get; init; }
-
     public bool IsLogged { get; init; }
 
     /// <summary>What the store's refusal means, or null if the failure is no refusal by a store.</summary>

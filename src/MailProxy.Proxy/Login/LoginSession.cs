@@ -71,7 +71,7 @@ internal sealed class LoginSession(
                 return;
             }
 
-            RecordFailure(attempt, step.Failure!);
+            RecordFailure(attempt, step.Failure!, login.MayLogName);
             session.Enter(SessionPhase.Answering);
             if (!await RefuseAsync(step.Failure!))
             {
@@ -113,14 +113,22 @@ internal sealed class LoginSession(
     }
 
     // Logs and counts a failed login, and clears its data before the client tries again.
-    private void RecordFailure(LoginAttempt attempt, FailureReport report)
+    private void RecordFailure(LoginAttempt attempt, FailureReport report, bool mayLogName)
     {
+        // Operators find this entry only by its exact name.
+        services.RefusedLogins.Add(session, attempt, report, client.Program);
+        var name = TypedName.ForLog(attempt.AuthenticationId);
+        if (!mayLogName)
+        {
+            name = TypedName.Hidden;
+            report = report with { Reason = TypedName.Without(attempt.AuthenticationId, report.Reason) };
+        }
+
         var row = FailureTable.Of(report.Failure);
         services.Metrics.Failed(session.Listener.Name, report.Failure);
         services.Metrics.Refused(session.Listener.Name, report.Store, row, session.EnteredAt);
         services.Traffic?.Refused(report, attempt.AuthenticationId, session.Client?.Address);
         services.Traffic?.Symptoms.LoginFailed(session, attempt.AuthenticationId, report);
-        var name = report.LoggedName ?? TypedName.ForLog(attempt.AuthenticationId);
         if (!report.IsLogged && services.GetsLine(report.Failure, report.Store, report.Detail, session.Client))
         {
             SessionLog.LoginFailed(
@@ -128,7 +136,6 @@ internal sealed class LoginSession(
                 report.Detail);
         }
 
-        services.RefusedLogins.Add(session, attempt, report, client.Program);
         session.Fail(report.Failure, $"{report.Detail} (user <{name}>)");
         session.EndTrace();
         session.FailedLogins++;

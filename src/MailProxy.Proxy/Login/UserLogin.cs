@@ -22,7 +22,7 @@ internal sealed class UserLogin(
     private const int ReferralLimit = 2;
 
     private LoginMode _mode = LoginMode.Session;
-    private AuthenticationResult? _accepted;
+    private AuthenticationResult? _answer;
     private DirectoryUser? _user;
     private RouteDecision? _routed;
     private StoreCredential? _credential;
@@ -46,6 +46,9 @@ internal sealed class UserLogin(
     public LiveSession Live => _live!;
 
     public UncheckedPassword? Unchecked { get; private set; }
+
+    /// <summary>For a failed login: false if the name that the client has sent may be a password.</summary>
+    public bool MayLogName => services.Directory.MayLog(attempt.AuthenticationId, _answer);
 
     private MailProtocol Protocol => session.Listener.Protocol!.Value;
 
@@ -71,6 +74,7 @@ internal sealed class UserLogin(
 
         session.Transcript?.Name(attempt.AuthenticationId);
         var result = await services.Directory.AuthenticateAsync(DirectoryLogin.RequestOf(attempt, session, this), deadline.Token);
+        _answer = result;
         Unchecked = UncheckedPassword.Of(result);
         await session.Connection.ReturnHomeAsync();
 
@@ -88,7 +92,7 @@ internal sealed class UserLogin(
             return failure;
         }
 
-        (_accepted, _user) = (result, result.User!);
+        _user = result.User!;
         DirectoryLogin.Accept(result, attempt, session);
         if (SessionAdmission.IsNeeded(services) && await SessionAdmission.CountAsync(session, services) is { } tooMany)
         {
@@ -191,7 +195,7 @@ internal sealed class UserLogin(
     }
 
     /// <summary>Returns why this node must not take the user's messages itself, or null if it may.</summary>
-    public FailureReport? FindRelayRefusal() => CredentialCheck.Of(_accepted!, isSentToStore: false) == CheckedBy.Nobody
+    public FailureReport? FindRelayRefusal() => CredentialCheck.Of(_answer!, isSentToStore: false) == CheckedBy.Nobody
         ? NobodyChecks("the proxy would relay the mail itself")
         : null;
 
@@ -249,7 +253,7 @@ internal sealed class UserLogin(
         }
 
         _credential = credential.Value;
-        if (_mode == LoginMode.Session && CredentialCheck.Of(_accepted!, IsPasswordSent()) == CheckedBy.Nobody)
+        if (_mode == LoginMode.Session && CredentialCheck.Of(_answer!, IsPasswordSent()) == CheckedBy.Nobody)
         {
             return Fail(NobodyChecks($"{session.Route!.StoreId} would not get it"));
         }

@@ -10,6 +10,8 @@ namespace MailProxy.Hosting;
 /// <summary>Builds the parts of a proxy that sessions need: certificates, directory, routing, records and transports.</summary>
 internal sealed class ProxyCore
 {
+    private readonly KnownUsers _knownUsers = new();
+
     /// <param name="startRouting">Called when it is the turn of <see cref="Routing"/> to start.</param>
     public ProxyCore(NodeParts parts, ProxyConfig config, Action startRouting, ILoggerFactory loggers, TimeProvider time)
     {
@@ -86,7 +88,7 @@ internal sealed class ProxyCore
     public IDirectoryProvider CreateDirectory(ProxyConfig config) =>
         UserDirectoryFactory.Create(
             config.Directory, Loggers, Time, Shared, config.Authentication.MasterSeparator, Traffic,
-            (user, request, stop) => Proxy.TryAtStoreAsync(user, request, stop));
+            (user, request, stop) => Proxy.TryAtStoreAsync(user, request, stop), _knownUsers);
 
     private ProxyNode AddProxy(NodeParts parts, ConsulRelays? relays)
     {
@@ -99,7 +101,7 @@ internal sealed class ProxyCore
         var limits = Shared is null ? null : new SharedLimits(Shared);
         var proxy = parts.Add(new ProxyNode(
             ProxyReload.SettingsOf(Config, Certificates, Tokens), Transport, Logins, Routing.Router, Logger, Time, Random.Shared,
-            new SharedParts(limits, health, limits, relays)));
+            new SharedParts(limits, health, limits, relays) { KnownUsers = _knownUsers }));
         proxy.RecordTraffic(Traffic, History);
         if (AccessLog is not null)
         {

@@ -32,7 +32,7 @@ internal sealed class MasterNameDirectory(IDirectoryProvider guarded, IDirectory
                 return await Inner.AuthenticateAsync(
                     request with { AuthenticationId = names.Master, AuthorizationId = names.User }, cancellationToken);
             case AuthenticationOutcome.TemporarilyUnavailable:
-                return whole with { LoggedName = TypedName.Hidden };
+                return whole;
             default:
                 return await Inner.AuthenticateAsync(request, cancellationToken);
         }

@@ -104,6 +104,8 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
     public ValueTask<LookupResult> LookUpAfreshAsync(string address, CancellationToken cancellationToken) =>
         LookUpAsync(address, isFresh: true, cancellationToken);
 
+    public bool HasDomainOf(string name) => links.Any(link => link.Provider.HasDomainOf(name) || link.Names(name[(name.LastIndexOf('@') + 1)..]));
+
     public int Forget(string user) => links.Sum(link => link.Provider.Forget(user));
 
     public void ForgetWhere(Func<DirectoryUser, bool> isMeant)

@@ -60,10 +60,10 @@ public sealed class ThrottleOptions
     public List<string> Exempt { get; set; } = [];
 
     /// <summary>
-    /// Log user names even if no such user exists. This can put passwords into the log, because people sometimes type their password in place of their name. If
-    /// off, only the names of existing users are logged.
+    /// Whether the log shows the name of a failed login if no such user is known. true: always. This can put passwords into the log, because people sometimes
+    /// type their password in place of their name. false: never. Not set: only if the name has one of your domains.
     /// </summary>
-    public bool ShowUnknownUsers { get; set; } = true;
+    public bool? ShowUnknownUsers { get; set; }
 
     public IEnumerable<string> Validate(string path) =>
         SettingRanges.Validate(this, path).Concat(PeerNetworks.Validate(Exempt, $"{path}:{nameof(Exempt)}"));

@@ -20,8 +20,7 @@ internal sealed class ThrottledDirectory(
     public override ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        var judging = JudgeAsync(request, cancellationToken);
-        return options.ShowUnknownUsers ? judging : HideAsync(judging);
+        return JudgeAsync(request, cancellationToken);
     }
 
     public override IReadOnlyList<HeldBack> HeldBack(Func<string, bool> isMeant) => _guard.HeldBack(isMeant);
@@ -112,12 +111,4 @@ internal sealed class ThrottledDirectory(
 
         return result;
     }
-
-    // Keeps the names of unknown users out of the log. The name is also hidden if the directory gave no answer, because the user may not exist.
-    private static async ValueTask<AuthenticationResult> HideAsync(ValueTask<AuthenticationResult> judging) => await judging switch
-    {
-        { Outcome: AuthenticationOutcome.NoSuchUser } result => result with { LoggedName = TypedName.Hidden, Detail = "" },
-        { Outcome: AuthenticationOutcome.Throttled or AuthenticationOutcome.TemporarilyUnavailable } result => result with { LoggedName = TypedName.Hidden },
-        var result => result,
-    };
 }

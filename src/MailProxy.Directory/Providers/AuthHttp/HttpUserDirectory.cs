@@ -113,6 +113,8 @@ public sealed class HttpUserDirectory : IDirectoryProvider
         }
     }
 
+    public bool HasDomainOf(string name) => _domains.HasDomainOf(name);
+
     public ValueTask DisposeAsync() => _services.DisposeAsync();
 
     // Behind nginx, many services accept every recipient, and leave the rule against relaying to the mail server. That server trusts the proxy.

@@ -64,7 +64,7 @@ public sealed class FileUserDirectory : IDirectoryProvider
                 ? await DecoyAsync(table, request, AuthenticationOutcome.NoSuchUser, "not in the file", cancellationToken)
                 : request.Proof is VerifiedProof verified
                 ? Judge(table, found, request.AuthorizationId, verified.Kind, isExpired: found.Passwords is [{ Label: "", IsExpired: true }, ..])
-                : await CompareAsync(table, found, request, cancellationToken);
+                : (await CompareAsync(table, found, request, cancellationToken)).OfListedUser();
         }
         catch (InvalidOperationException exception)
         {
@@ -89,6 +89,8 @@ public sealed class FileUserDirectory : IDirectoryProvider
     public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken) =>
         ValueTask.FromResult(_current.Table?.LookUp(address)
             ?? new LookupResult(LookupOutcome.TemporarilyUnavailable, [], _current.Problem ?? ""));
+
+    public bool HasDomainOf(string name) => _current.Table?.LookUp(name) is { Outcome: not LookupOutcome.NotOurDomain };
 
     public IEnumerable<string>? ListUsers() =>
         _current.Table is { } table ? Enumerable.Range(0, table.UserCount).Select(user => table.UserOf(user).Name) : null;

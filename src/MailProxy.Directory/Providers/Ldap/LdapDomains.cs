@@ -19,6 +19,8 @@ internal sealed class LdapDomains(LdapDirectoryOptions options, LdapQueries quer
     /// </summary>
     public bool MayBeOurs(LdapName name) => name.Domain.Length == 0 || _listed.Count == 0 || options.DomainFilter.Length > 0 || _listed.Contains(name.Domain);
 
+    public bool IsListed(LdapName name) => _listed.Contains(name.Domain);
+
     /// <summary>Returns true if the domain is local. The directory is asked if necessary. A name without a domain counts as local.</summary>
     public bool IsOurs(LdapName name, Deadline deadline) => Recall(name) ?? Ask([name], deadline)[0];
 

@@ -119,6 +119,8 @@ public sealed class LdapUserDirectory : IDirectoryProvider
     public async Task<UserListing> ListUsersAsync(CancellationToken cancellationToken) =>
         _parts is { } parts ? await new LdapUserList(_options, parts).ReadAsync(cancellationToken) : UserListing.Failed(_problem ?? "");
 
+    public bool HasDomainOf(string name) => LdapName.Parse(name, "") is { } parsed && _parts?.Domains.IsListed(parsed) == true;
+
     public int Forget(string user) => _parts?.Wrong.Forget(user) ?? 0;
 
     public async ValueTask DisposeAsync()
@@ -199,6 +201,7 @@ public sealed class LdapUserDirectory : IDirectoryProvider
                 verdict.Outcome, verdict.Outcome is AuthenticationOutcome.Disabled or AuthenticationOutcome.Expired ? account.User : null, verdict.Detail)
             {
                 IsSaidToAnybody = verdict.IsSaidToAnybody,
+                IsListed = true,
             };
     }
 

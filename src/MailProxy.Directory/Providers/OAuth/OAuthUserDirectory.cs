@@ -60,6 +60,8 @@ public sealed class OAuthUserDirectory : IDirectoryProvider
             : new LookupResult(LookupOutcome.NotOurDomain, [], "the domain is not one of the provider's"));
     }
 
+    public bool HasDomainOf(string name) => _domains.HasDomainOf(name);
+
     public ValueTask DisposeAsync() => _verifier.DisposeAsync();
 
     private AuthenticationResult Accept(AuthenticationRequest request, TokenVerdict verdict, TokenClaims claims)

@@ -108,7 +108,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
                 : new AuthenticationResult(AuthenticationOutcome.WrongPassword, Detail: "the database's verdict");
         }
 
-        return await CompareAsync(name, candidates, request, cancellationToken);
+        return (await CompareAsync(name, candidates, request, cancellationToken)).OfListedUser();
     }
 
     public async ValueTask<ChallengeResult> ChallengeAsync(ChallengeRequest request, CancellationToken cancellationToken)

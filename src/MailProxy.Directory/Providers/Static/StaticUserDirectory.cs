@@ -50,6 +50,8 @@ public sealed class StaticUserDirectory : IDirectoryProvider
             : new LookupResult(LookupOutcome.NotOurDomain, []));
     }
 
+    public bool HasDomainOf(string name) => _domains.HasDomainOf(name);
+
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     private static DirectoryUser UserOf(string name) => new(name, null, FrozenDictionary<string, string>.Empty);

@@ -74,6 +74,8 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
             : LookupResult.OfUnlisted(UserOf(name) with { Mailbox = WithDetail(name, whole) }, Untold));
     }
 
+    public bool HasDomainOf(string name) => _domains.HasDomainOf(name);
+
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     private static DirectoryUser UserOf(string name) => new(name, null, FrozenDictionary<string, string>.Empty) { IsOfStore = true };

@@ -5,7 +5,7 @@ internal static class DirectoryVerdict
     public static FailureReport? FailureOf(AuthenticationResult result) => result.Outcome switch
     {
         AuthenticationOutcome.Authenticated when result.User is not null => null,
-        _ when result.StoreFault is FailureReport ofStore => ofStore with { LoggedName = result.LoggedName },
+        _ when result.StoreFault is FailureReport ofStore => ofStore,
         AuthenticationOutcome.Disabled when result.IsLocked =>
             new FailureReport(ProxyFailure.UserDisabled, result.Detail, null) { Cause = FailureCause.Locked },
         AuthenticationOutcome.Disabled when !result.IsSaidToAnybody => new FailureReport(ProxyFailure.UserDisabled, result.Detail, null),
@@ -51,8 +51,7 @@ internal static class DirectoryVerdict
         };
     }
 
-    private static FailureReport Refused(ProxyFailure failure, string detail, AuthenticationResult result) =>
-        new(failure, detail, null, result.Refusal) { LoggedName = result.LoggedName };
+    private static FailureReport Refused(ProxyFailure failure, string detail, AuthenticationResult result) => new(failure, detail, null, result.Refusal);
 
     // The reason appears only in the log. The client gets the same answer for every reason, so that it cannot find out which users exist.
     private static string ReasonOf(AuthenticationResult result)

@@ -261,17 +261,6 @@ public sealed class ThrottledDirectoryTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Unknown_user_names_can_be_kept_out_of_the_log()
-    {
-        _options.ShowUnknownUsers = false;
-        _provider.Answer = AuthenticationOutcome.NoSuchUser;
-        var unknown = await AskAsync("x", "my password");
-        Assert.Equal((TypedName.Hidden, ""), (unknown.LoggedName, unknown.Detail));
-        _provider.Answer = AuthenticationOutcome.WrongPassword;
-        Assert.Null((await AskAsync("y")).LoggedName);
-    }
-
-    [Fact]
     public async Task Faults_of_the_directory_never_count()
     {
         _provider.Answer = AuthenticationOutcome.TemporarilyUnavailable;
