@@ -3,6 +3,7 @@ using MailProxy.Directory.Redis;
 using MailProxy.Http.Autoconfig;
 using MailProxy.Http.Hosting;
 using MailProxy.Http.SignIn;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -121,8 +122,7 @@ internal static class UserTrafficHost
     }
 
     // The certificate is read for each handshake, because certificates are renewed while the node runs.
-    private static TlsHandshakeCallbackOptions HandshakeWith(
-        Func<string?, Microsoft.AspNetCore.Connections.ConnectionContext, SslServerAuthenticationOptions> tlsFor) => new()
+    private static TlsHandshakeCallbackOptions HandshakeWith(Func<string?, ConnectionContext, SslServerAuthenticationOptions> tlsFor) => new()
     {
         OnConnection = handshake =>
         {
