@@ -194,6 +194,14 @@ public sealed class PortableMovingUserTests() : MovingUserSuite(RigTransport.Por
 
 public sealed class LinuxMovingUserTests() : MovingUserSuite(RigTransport.Linux);
 
+public sealed class MemoryGuardTests() : GuardSuite(RigTransport.Memory);
+
+public sealed class PortableGuardTests() : GuardSuite(RigTransport.Portable);
+
+public sealed class LinuxGuardTests() : GuardSuite(RigTransport.Linux);
+
+public sealed class EpollGuardTests() : GuardSuite(RigTransport.Epoll);
+
 public sealed class MemoryGoodbyeTests() : GoodbyeSuite(RigTransport.Memory);
 
 public sealed class PortableGoodbyeTests() : GoodbyeSuite(RigTransport.Portable);

@@ -10,7 +10,7 @@ namespace MailProxy.Protocols.Conversations;
 /// Tagged responses, continuations, and untagged OK, NO, BAD and BYE contain free text. In free text, a final <c>{5}</c> does not announce a literal. After
 /// STARTTLS, COMPRESS or AUTHENTICATE the proxy cannot follow the conversation.
 /// </summary>
-public struct ImapConversation : IConversation, IHasConversationResult, IConversationSteps
+public struct ImapConversation : IConversation, IHasConversationResult, IConversationSteps, IGuardedConversation
 {
     private ConversationState<LineState, LineState> _state;
 
@@ -23,6 +23,10 @@ public struct ImapConversation : IConversation, IHasConversationResult, IConvers
     public readonly long UnseenFromStore => _state.Unseen(_state.Store == LineState.Literal, _state.StoreNumber);
 
     private readonly bool IsAnswered => _state.Unanswered == 0 || (_state.Unanswered == 1 && _state.Has(ConversationFlags.IsIdle));
+
+    readonly int IGuardedConversation.Unanswered => _state.Unanswered;
+
+    readonly bool IGuardedConversation.IsStoreAtLineStart => _state.Store == LineState.LineStart;
 
     readonly bool IConversationSteps.IsClientHeld => _state.Has(ConversationFlags.IsEnding) && _state.IsClientAtRest();
 

@@ -11,7 +11,7 @@ namespace MailProxy.Protocols.Conversations;
 /// The proxy cannot follow the conversation after STLS, AUTH or an unknown verb. With an unknown verb, the proxy cannot tell whether the answer has one line or
 /// several.
 /// </summary>
-public struct Pop3Conversation : IConversation, IHasConversationResult, IConversationSteps
+public struct Pop3Conversation : IConversation, IHasConversationResult, IConversationSteps, IGuardedConversation
 {
     // StoreNumber has 64 bits, one for each unanswered command. No known client sends more than 64 commands without waiting for answers.
     private const int MaxUnanswered = 64;
@@ -51,6 +51,10 @@ public struct Pop3Conversation : IConversation, IHasConversationResult, IConvers
 
     /// <summary>True if the store has completely answered each command.</summary>
     public readonly bool IsAnswered => _state.Unanswered == 0 && _state.Store == StoreState.LineStart;
+
+    readonly int IGuardedConversation.Unanswered => _state.Unanswered;
+
+    readonly bool IGuardedConversation.IsStoreAtLineStart => _state.Store == StoreState.LineStart;
 
     readonly bool IConversationSteps.IsClientHeld => _state.Has(ConversationFlags.IsEnding);
 

@@ -10,7 +10,7 @@ namespace MailProxy.Protocols.Conversations;
 /// A server may send BYE at any time (RFC 5804 1.2), so the proxy may say goodbye whenever every command has its answer. The proxy can no longer parse the
 /// conversation after STARTTLS, AUTHENTICATE or UNAUTHENTICATE. The same is true after a client announces a literal with <c>{n}</c> in place of <c>{n+}</c>.
 /// </summary>
-public struct SieveConversation : IConversation, IHasConversationResult, IConversationSteps
+public struct SieveConversation : IConversation, IHasConversationResult, IConversationSteps, IGuardedConversation
 {
     private ConversationState<LineState, LineState> _state;
 
@@ -21,6 +21,10 @@ public struct SieveConversation : IConversation, IHasConversationResult, IConver
     public readonly long UnseenFromClient => _state.Unseen(_state.Client == LineState.Literal, _state.ClientNumber);
 
     public readonly long UnseenFromStore => _state.Unseen(_state.Store == LineState.Literal, _state.StoreNumber);
+
+    readonly int IGuardedConversation.Unanswered => _state.Unanswered;
+
+    readonly bool IGuardedConversation.IsStoreAtLineStart => _state.Store == LineState.LineStart;
 
     readonly bool IConversationSteps.IsClientHeld => _state.Has(ConversationFlags.IsEnding) && _state.IsClientAtRest();
 

@@ -10,7 +10,7 @@ namespace MailProxy.Protocols.Conversations;
 /// The proxy cannot follow the conversation after STARTTLS, another AUTH, or a reply without a code. The same is true if the client sends a message without
 /// waiting for 354.
 /// </summary>
-public struct SubmissionConversation : IConversation, IHasConversationResult, IConversationSteps
+public struct SubmissionConversation : IConversation, IHasConversationResult, IConversationSteps, IGuardedConversation
 {
     private const int StartMessage = 354;
     private const int FirstRefusal = 400;
@@ -58,6 +58,10 @@ public struct SubmissionConversation : IConversation, IHasConversationResult, IC
     public readonly long UnseenFromStore => _state.Unseen(isCounted: false, 0);
 
     private readonly bool IsClientAtRest => _state.Client < ClientState.AwaitedMessage;
+
+    readonly int IGuardedConversation.Unanswered => _state.Unanswered;
+
+    readonly bool IGuardedConversation.IsStoreAtLineStart => _state.Store == StoreState.LineStart;
 
     readonly bool IConversationSteps.IsClientHeld => _state.Has(ConversationFlags.IsEnding) && IsClientAtRest;
 

@@ -21,9 +21,14 @@ internal readonly record struct ImapLiteralHeader(long Size, bool IsSynchronizin
         return TryRead(line.IsSingleSegment ? line.FirstSpan : line.ToArray(), out header);
     }
 
-    private static ReadStatus TryRead(ReadOnlySpan<byte> line, out ImapLiteralHeader header)
+    public static ReadStatus TryRead(ReadOnlySpan<byte> line, out ImapLiteralHeader header)
     {
         header = default;
+        if (!line.EndsWith("}"u8))
+        {
+            return ReadStatus.NeedMore;
+        }
+
         var open = line.LastIndexOf((byte)'{');
         var inner = line[(open + 1)..^1];
 

@@ -141,6 +141,11 @@ internal sealed class LiveSession(
 
     public void Ended(SpliceResult result)
     {
+        if (_follower is GuardFollower { Problem: { } problem })
+        {
+            End(ProxyFailure.ClientProtocolError, $"cannot be followed ({problem})");
+        }
+
         _endpoint?.Load.SessionEnded();
         context.BytesIn = result.BytesToStore;
         context.BytesOut = result.BytesToClient;

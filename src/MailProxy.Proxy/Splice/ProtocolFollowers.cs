@@ -1,16 +1,24 @@
 using MailProxy.Protocols.Conversations;
+using MailProxy.Protocols.Guards;
 
 namespace MailProxy.Proxy.Splice;
 
 internal static class ProtocolFollowers
 {
-    /// <summary>Returns an object that finds the boundaries between the commands of a session. Returns null if this is not possible in the protocol.</summary>
-    public static IProtocolFollower? Of(MailProtocol protocol) => protocol switch
+    /// <summary>Returns the object that reads a session after its login.</summary>
+    public static IProtocolFollower Of(MailProtocol protocol) => protocol switch
     {
         MailProtocol.Imap => new ProtocolFollower<ImapConversation>(default),
         MailProtocol.Pop3 => new ProtocolFollower<Pop3Conversation>(default),
         MailProtocol.Submission => new ProtocolFollower<SubmissionConversation>(default),
-        MailProtocol.Sieve => new ProtocolFollower<SieveConversation>(default),
-        _ => null,
+        MailProtocol.Sieve => new GuardFollower(new SieveGuard()),
+        _ => throw new ArgumentOutOfRangeException(nameof(protocol), protocol, "This protocol has no login."),
+    };
+
+    public static SpliceStand StandOf(ConversationStand stand) => stand switch
+    {
+        ConversationStand.Boundary => SpliceStand.Boundary,
+        ConversationStand.Opaque => SpliceStand.Opaque,
+        _ => SpliceStand.Busy,
     };
 }

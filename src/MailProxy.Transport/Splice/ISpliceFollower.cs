@@ -13,7 +13,7 @@ public interface ISpliceFollower
 
     /// <summary>
     /// Reads the next octets of one direction, and returns how many of them to pass on. Until <see cref="End"/> is called, all octets are passed on. After
-    /// that, the result may be smaller, and the remaining octets are dropped.
+    /// that, the result may be smaller, and the remaining octets are dropped. An <see cref="ISpliceGuard"/> may keep octets at any time.
     /// </summary>
     int Follow(bool isFromClient, ReadOnlySpan<byte> octets);
 

@@ -14,6 +14,9 @@ internal sealed class SplicePump(
     private bool _isWriting;
     private volatile bool _hasReadAll;
 
+    // With a guard: the wait for the sender's data, which goes on while the guard's octets are written.
+    private Task? _readable;
+
     public long Moved { get; private set; }
 
     /// <summary>True if the sender has ended its data cleanly, and the pump has passed the end on to the receiver.</summary>
@@ -27,7 +30,7 @@ internal sealed class SplicePump(
         try
         {
             await SendReadAheadAsync();
-            while (await MoveAsync())
+            while (await (session.HasGuard ? MoveGuardedAsync() : MoveAsync()))
             {
             }
 
@@ -43,10 +46,17 @@ internal sealed class SplicePump(
         {
             // Either this process aborted a connection, or the session was already stopped. In the second case, Stop keeps the original cause.
             session.Stop(SpliceEnd.Cancelled);
+            await EndWaitAsync();
         }
         catch (Exception)
         {
+            if (!isToStore)
+            {
+                session.StoreEnded();
+            }
+
             session.Broken(_isWriting ? toReset : fromReset);
+            await EndWaitAsync();
             if (_isWriting)
             {
                 await DiscardAsync();
@@ -118,6 +128,76 @@ internal sealed class SplicePump(
             ArrayPool<byte>.Shared.Return(piece);
         }
     }
+
+    // Like MoveAsync, but also sends what the guard has for the receiver, and reads nothing while the guard holds.
+    private async ValueTask<bool> MoveGuardedAsync()
+    {
+        var (isHeld, changed) = await SendForGuardAsync();
+        if (isHeld)
+        {
+            await changed.WaitAsync(session.Stopping);
+            return true;
+        }
+
+        _isWriting = false;
+        _readable ??= from.Stream.ReadAsync(Memory<byte>.Empty, session.Stopping).AsTask();
+        if (await Task.WhenAny(changed, _readable) == changed)
+        {
+            return true;
+        }
+
+        await _readable;
+        _readable = null;
+        var piece = ArrayPool<byte>.Shared.Rent(PieceSize);
+        try
+        {
+            var read = await from.Stream.ReadAsync(piece, session.Stopping);
+            if (read > 0)
+            {
+                await PassAsync(piece.AsMemory(0, read));
+                return true;
+            }
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(piece);
+        }
+
+        if (!isToStore)
+        {
+            session.StoreEnded();
+        }
+
+        await SendForGuardAsync();
+        return false;
+    }
+
+    private async ValueTask<(bool IsHeld, Task Changed)> SendForGuardAsync()
+    {
+        var piece = ArrayPool<byte>.Shared.Rent(PieceSize);
+        try
+        {
+            while (true)
+            {
+                var (taken, isHeld, changed) = session.Take(isToStore, piece);
+                if (taken == 0)
+                {
+                    return (isHeld, changed);
+                }
+
+                await WriteAsync(piece.AsMemory(0, taken));
+                session.Followed(isToStore);
+            }
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(piece);
+        }
+    }
+
+    // A stream allows only one read at a time.
+    private ConfiguredTaskAwaitable EndWaitAsync() =>
+        (_readable ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private async ValueTask PassAsync(ReadOnlyMemory<byte> octets)
     {

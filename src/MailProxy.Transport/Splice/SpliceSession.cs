@@ -29,6 +29,11 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
     private bool _isClientOwed = true;
     private bool _isAtBoundary;
 
+    // Completed and removed when the guard may have new work for a pump.
+    private TaskCompletionSource? _guardChanged;
+
+    public bool HasGuard => follower is ISpliceGuard;
+
     public long MovedToStore => _toStore?.Moved ?? 0;
 
     public long MovedToClient => _toClient?.Moved ?? 0;
@@ -113,7 +118,37 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
             var passing = follower.Follow(isFromClient, octets);
             // These octets from the store still have to be sent to the client.
             _isClientOwed |= !isFromClient && passing > 0;
+            NoteGuardChange();
             return passing;
+        }
+    }
+
+    /// <summary>Takes octets that the guard has for a peer. Call <see cref="Followed"/> when they have been written.</summary>
+    /// <returns>Their number, whether the sender must not be read, and a task that ends when either may have changed.</returns>
+    public (int Taken, bool IsHeld, Task Changed) Take(bool isToStore, Span<byte> target)
+    {
+        var guard = (ISpliceGuard)follower!;
+        lock (_following)
+        {
+            var taken = _isAtBoundary ? 0 : guard.Take(isToStore, target);
+            if (taken > 0)
+            {
+                _isClientOwed |= !isToStore;
+                NoteGuardChange();
+            }
+
+            _guardChanged ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+            return (taken, isToStore && guard.IsHolding, _guardChanged.Task);
+        }
+    }
+
+    /// <summary>Called when no further octets of the store will be followed.</summary>
+    public void StoreEnded()
+    {
+        lock (_following)
+        {
+            (follower as ISpliceGuard)?.StoreEnded();
+            NoteGuardChange();
         }
     }
 
@@ -125,9 +160,16 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
             return;
         }
 
+        bool hasGivenUp;
         lock (_following)
         {
             _isClientOwed &= isFromClient;
+            hasGivenUp = follower is ISpliceGuard { HasGivenUp: true };
+        }
+
+        if (hasGivenUp)
+        {
+            StopAtBoundary();
         }
 
         StopIfAtBoundary();
@@ -203,6 +245,12 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
         {
             store.Abort();
         }
+    }
+
+    private void NoteGuardChange()
+    {
+        _guardChanged?.SetResult();
+        _guardChanged = null;
     }
 
     private bool IsOpaque()

@@ -13,6 +13,30 @@ namespace MailProxy.EndToEnd.Tests.Shipped;
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class CyrusPageTests : IDisposable
 {
+    // Cyrus obeys UNAUTHENTICATE, also after a syntax error, and then takes the proxy's certificate for Bob's login.
+    private const string AliceStaysAlice = """
+        S~ OK *
+        C: STARTTLS
+        S: OK *
+        TLS
+        S~ OK *
+        C: AUTHENTICATE "PLAIN" "AGFsaWNlQGV4YW1wbGUub3JnAHNlY3JldA=="
+        S: OK *
+        C: UNAUTHENTICATE
+        S: NO *
+        C: NOOP "a" UNAUTHENTICATE
+        S: NO *
+        C: BOGUS {14+}\r\nUNAUTHENTICATE
+        S: NO *
+        C: CHECKSCRIPT {27+}\r\n/*\r\nUNAUTHENTICATE\r\n*/keep;
+        S: OK*
+        C: AUTHENTICATE "EXTERNAL" "Ym9iQGV4YW1wbGUub3Jn"
+        S: NO *
+        C: CAPABILITY
+        S~ "OWNER" "alice@example.org"
+        S: OK*
+        """;
+
     private readonly TempDirectory _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -23,7 +47,7 @@ public sealed class CyrusPageTests : IDisposable
         ForeignProgram.Require(PageCyrus.Program, "swaks", "sieve-connect");
         Assert.SkipUnless(await Namespaces.CanMountAsync(), "the page writes below /etc: that takes root, and mounts of one's own");
         var (lmtp, store, mx, sieve) = (HeldPort.Take(), HeldPort.Take(), HeldPort.Take(), HeldPort.Take());
-        await WriteFilesAsync(lmtp, store, mx, sieve);
+        var authority = await WriteFilesAsync(lmtp, store, mx, sieve);
         await using var cyrus = await PageCyrus.StartAsync(_folder.Path, lmtp, store);
         await using var proxy = MailProxyProcess.Start("proxy", "--config", _folder.File("proxy.json"));
         await proxy.SeeAsync("serves mx");
@@ -31,6 +55,8 @@ public sealed class CyrusPageTests : IDisposable
             "swaks", ["--server", "127.0.0.1", "--port", Text(mx), "--from", "me@example.net", "--to", "o'brien@example.org,alice@example.org"])).Expect(0);
         (await SieveAsync(sieve, "--upload", "--localsieve", _folder.File("a.sieve"))).Expect(0);
         Assert.Contains("\"a\"", (await SieveAsync(sieve, "--list")).Expect(0).Output, StringComparison.Ordinal);
+        await using var alice = await new PortableTransport().ConnectAsync(new IPEndPoint(IPAddress.Loopback, sieve));
+        await DialogueScript.PlayAsync(alice, AliceStaysAlice, authority.ClientSettings());
 
         await using var stranger = new DialogueClient(await new PortableTransport().ConnectAsync(new IPEndPoint(IPAddress.Loopback, lmtp)));
         await stranger.ExpectAsync("220 *");
@@ -51,7 +77,7 @@ public sealed class CyrusPageTests : IDisposable
         ],
         "secret\n");
 
-    private async Task WriteFilesAsync(int lmtp, int store, int mx, int sieve)
+    private async Task<TestAuthority> WriteFilesAsync(int lmtp, int store, int mx, int sieve)
     {
         var (servers, proxies) = (new TestAuthority(), new TestAuthority());
         await File.WriteAllTextAsync(_folder.File("a.sieve"), "keep;\r\n");
@@ -81,5 +107,6 @@ public sealed class CyrusPageTests : IDisposable
                 Tls = new { Authorities = "ca.pem", ClientCertificate = "proxy-client.crt", ClientKey = "proxy-client.key" }
             },
         }));
+        return servers;
     }
 }

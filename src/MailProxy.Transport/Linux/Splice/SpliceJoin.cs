@@ -29,6 +29,7 @@ internal sealed class SpliceJoin : ISplice
     public SpliceJoin(LinuxConnection client, LinuxConnection store, SpliceSettings settings, ISpliceOwner owner, ISpliceFollower? follower)
     {
         (Client, Store, _settings, _owner, Follower) = (client, store, settings, owner, follower);
+        Guard = follower as ISpliceGuard;
         _toStore = new SpliceLeg(this, isToStore: true);
         _toClient = new SpliceLeg(this, isToStore: false);
     }
@@ -39,6 +40,8 @@ internal sealed class SpliceJoin : ISplice
 
     /// <summary>The object that finds the boundaries between commands. Null if the octets need not be examined.</summary>
     public ISpliceFollower? Follower { get; }
+
+    public ISpliceGuard? Guard { get; }
 
     public bool HasStopped { get; private set; }
 
@@ -115,6 +118,9 @@ internal sealed class SpliceJoin : ISplice
 
         return HasStopped;
     }
+
+    /// <summary>Called after a leg has used the guard, which may now have work for the other leg.</summary>
+    public void WakeOther(SpliceLeg leg) => (leg == _toStore ? _toClient : _toStore).WakeForGuard();
 
     /// <summary>Records activity, which restarts the idle timeout.</summary>
     public void Touch() => _lastActivity = Client.Reactor.Now;

@@ -23,6 +23,9 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
     private bool _isBulk;
     private bool _isEnding;
 
+    // True if the leg waits for the guard, and not for a socket.
+    private bool _isHeld;
+
     // True if the octets that follow the pipe's were left in the socket, for the follower to see.
     private bool _hasTail;
 
@@ -83,6 +86,13 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
 
             if (join.Break == ToReset)
             {
+                if (!isToStore && join.Guard is { } unserved)
+                {
+                    // What the client has sent must not wait for answers that are discarded.
+                    unserved.StoreEnded();
+                    join.WakeOther(this);
+                }
+
                 if (!Discard())
                 {
                     return;
@@ -96,7 +106,12 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
                 return;
             }
 
-            if (join.StopIfAtBoundary())
+            if (join.Guard is { } guard && SendForGuard(guard))
+            {
+                continue;
+            }
+
+            if (join.StopIfAtBoundary() || _isHeld)
             {
                 return;
             }
@@ -121,6 +136,14 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
     }
 
     public void ContinueSoon() => From.Reactor.Post(static self => ((SpliceLeg)self!).OnReady(), this);
+
+    public void WakeForGuard()
+    {
+        if (join.Guard!.HasOutput(isToStore) || (_isHeld && !join.Guard.IsHolding))
+        {
+            ContinueSoon();
+        }
+    }
 
     public void Release()
     {
@@ -155,6 +178,33 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
         }
 
         return true;
+    }
+
+    // Returns false if the guard had nothing for the receiver.
+    private bool SendForGuard(ISpliceGuard guard)
+    {
+        if (_isEnding && !isToStore)
+        {
+            guard.StoreEnded();
+        }
+
+        var shared = From.Reactor.Shared;
+        var taken = guard.Take(isToStore, shared);
+        if (taken > 0)
+        {
+            Moved += taken;
+            join.Touch();
+            Send(shared.AsSpan(0, taken), isEndNext: false);
+        }
+
+        _isHeld = isToStore && guard.IsHolding;
+        join.WakeOther(this);
+        if (guard.HasGivenUp)
+        {
+            join.BeginEnding();
+        }
+
+        return taken > 0;
     }
 
     private void Move()
@@ -199,10 +249,14 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
         _isEnding = From.Socket.HasReadEnd;
         var passing = Follow(piece[..received]);
         Moved -= received - passing;
-        var octets = piece[..passing];
+        Send(piece[..passing], isEndNext: _isEnding);
+    }
+
+    private void Send(ReadOnlySpan<byte> octets, bool isEndNext)
+    {
         while (octets.Length > 0)
         {
-            var sent = To.Socket.Send(octets, isEndNext: _isEnding);
+            var sent = To.Socket.Send(octets, isEndNext);
             if (sent < 0)
             {
                 if (sent != LinuxSocket.WouldBlock)

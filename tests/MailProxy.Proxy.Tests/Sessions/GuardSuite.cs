@@ -1,0 +1,130 @@
+using MailProxy.Proxy.Tests.Rig;
+using MailProxy.Testing;
+using Xunit;
+
+namespace MailProxy.Proxy.Tests.Sessions;
+
+/// <summary>After its login, a client cannot use the store's trust in the proxy.</summary>
+public abstract class GuardSuite(RigTransport on) : IAsyncDisposable
+{
+    private const string Plain = "AGFsaWNlQGV4YW1wbGUub3JnAHNlY3JldA==";
+
+    private readonly ProxyRig _rig = new(on);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _rig.DisposeAsync();
+        GC.SuppressFinalize(this);
+    }
+
+    [Fact]
+    public async Task Managesieve_commands_behind_the_login_are_guarded_and_answered_in_order()
+    {
+        var (client, proxy) = await SieveAsync("NOOP\r\nUNAUTHENTICATE\r\nAUTHENTICATE \"EXTERNAL\" \"Ym9i\"\r\nLOGOUT\r\n");
+        await client.EndAsync();
+
+        await proxy.ExpectAsync("NOOP");
+        await proxy.SendLineAsync("OK \"first\"");
+        await proxy.ExpectAsync("LOGOUT");
+        await proxy.ExpectEndAsync();
+        await proxy.SendLineAsync("OK \"last\"");
+        await proxy.EndAsync();
+
+        await ExpectAsync(client, "OK \"first\"", "NO *", "NO *", "OK \"last\"");
+        await client.ExpectEndAsync();
+        await LogSaysAsync("14 bytes in");
+    }
+
+    [Fact]
+    public async Task Large_scripts_pass_both_ways()
+    {
+        var (client, proxy) = await SieveAsync();
+        var script = string.Concat(Enumerable.Repeat("# AUTHENTICATE\r\n", 100_000));
+
+        await PassAsync(client, proxy, $"PUTSCRIPT \"a\" {{{script.Length}+}}\r\n{script}\r\nGETSCRIPT \"a\"\r\n");
+        await PassAsync(proxy, client, $"OK\r\n{{{script.Length}}}\r\n{script}\r\nOK\r\n");
+    }
+
+    [Fact]
+    public async Task A_flood_of_refused_commands_is_answered_completely()
+    {
+        var (client, _) = await SieveAsync();
+
+        var sending = client.SendAsync(string.Concat(Enumerable.Repeat("UNAUTHENTICATE\r\n", 5_000)));
+
+        await ExpectAsync(client, [.. Enumerable.Repeat("NO *", 5_000)]);
+        await sending;
+    }
+
+    [Fact]
+    public async Task A_session_that_cannot_be_followed_ends_with_a_goodbye()
+    {
+        var (client, proxy) = await SieveAsync();
+        await PassAsync(client, proxy, "CHECKSCRIPT {1+}\r\nx");
+
+        await client.SendLineAsync(" UNAUTHENTICATE");
+
+        await client.ExpectAsync("BYE *");
+        await client.ExpectEndAsync();
+        await proxy.ExpectGoneAsync();
+        await LogSaysAsync("cannot be followed (the client sent text after a script's literal)");
+    }
+
+    [Fact]
+    public async Task A_store_that_closes_ends_a_session_whose_commands_wait()
+    {
+        var (client, proxy) = await SieveAsync("NOOP\r\nUNAUTHENTICATE\r\nNOOP\r\n");
+        await proxy.ExpectAsync("NOOP");
+
+        await proxy.SendAsync("BY");
+        await proxy.EndAsync();
+
+        Assert.Equal("BY", await client.ReadAsync(2));
+        await client.ExpectEndAsync();
+        await client.EndAsync();
+        await proxy.ExpectEndAsync();
+        await LogSaysAsync("StoreClosed");
+    }
+
+    [Fact]
+    public async Task A_move_ends_a_session_whose_commands_wait()
+    {
+        var (client, proxy) = await SieveAsync("NOOP\r\nUNAUTHENTICATE\r\n");
+        await proxy.ExpectAsync("NOOP");
+
+        _rig.Router.Pin("alice@example.org", "store-2");
+        await proxy.SendLineAsync("OK");
+
+        await client.ExpectAsync("OK");
+        await client.ExpectUntilAsync("BYE *");
+        await proxy.ExpectGoneAsync();
+    }
+
+    private static async Task ExpectAsync(DialogueClient peer, params string[] patterns)
+    {
+        foreach (var pattern in patterns)
+        {
+            await peer.ExpectAsync(pattern);
+        }
+    }
+
+    private static async Task PassAsync(DialogueClient from, DialogueClient to, string text)
+    {
+        var sending = from.SendAsync(text);
+        Assert.True(text == await to.ReadAsync(text.Length));
+        await sending;
+    }
+
+    private Task LogSaysAsync(string text) =>
+        Eventually.TrueAsync(() => _rig.Log.Entries.Any(entry => entry.Text.Contains(text, StringComparison.Ordinal)));
+
+    private async Task<(DialogueClient Client, DialogueClient Proxy)> SieveAsync(string behindLogin = "")
+    {
+        var store = await _rig.StoreAsync("store-1", 4190);
+        var client = await _rig.GreetAsync(MailProtocol.Sieve);
+        await client.SendAsync($"AUTHENTICATE \"PLAIN\" \"{Plain}\"\r\n{behindLogin}");
+        var proxy = await store.AcceptSieveLoginAsync();
+        await client.ExpectAsync("OK *");
+        return (client, proxy);
+    }
+}
