@@ -46,7 +46,7 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
             }
         }
 
-        var identify = tellClientAddress && capabilities.Has("ID") && StoreXclient.IsPrivate(store.Connection);
+        var identify = tellClientAddress && capabilities.Has("ID");
         if (identify)
         {
             WriteId(store, leg);

@@ -67,7 +67,7 @@ internal sealed class LoginSession(
                 session.Enter(SessionPhase.Splicing);
                 session.Transcript?.Note($"{session.User} is logged in at {session.Route!.StoreId}");
                 session.Transcript = null;
-                login.Live.StartSplice(login.Store);
+                login.Live.StartSplice(login.Store, login.Welcome);
                 return;
             }
 

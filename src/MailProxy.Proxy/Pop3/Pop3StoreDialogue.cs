@@ -35,7 +35,7 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
 
         // Without TLS, only Dovecot trusts a proxy, and says so in its greeting. That spares other stores a CAPA.
         var isGreetingOffer = OffersXclient(greeting);
-        var mayTell = isGreetingOffer ? StoreXclient.IsPrivate(store.Connection) : store.Connection.Tls() is { IsEncrypted: true };
+        var mayTell = isGreetingOffer || store.Connection.Tls() is { IsEncrypted: true };
         var isToIdentify = tellClientAddress && mayTell && leg.Client is not null;
 
         var pipelining = leg.Attempts?.Endpoint is { } endpoint ? Pop3Pipelining.Of(endpoint) : new();

@@ -31,7 +31,7 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
 
         // XCLIENT is not sent with implicit TLS, where Dovecot 2.3 overlooks the command after it in up to a quarter of
         // the logins (see MayOverlookCommand).
-        var mayTell = leg.UpgradeWith is not null || (leg.Node.Tls == StoreTlsMode.None && StoreXclient.IsPrivate(store.Connection));
+        var mayTell = leg.UpgradeWith is not null || leg.Node.Tls == StoreTlsMode.None;
         if (offers.Has("XCLIENT") && tellClientAddress && leg.Client is not null && mayTell
             && await IdentifyAsync(store, leg, offers, cancellationToken) is { } refused)
         {

@@ -99,14 +99,14 @@ internal sealed class LiveSession(
     }
 
     /// <summary>Starts the splice, which copies bytes between client and store, and calls <see cref="Ended"/> at its end.</summary>
-    public void StartSplice(StoreConnection store)
+    public void StartSplice(StoreConnection store, StoreWelcome welcome)
     {
         _store = store.Connection;
         _endpoint = store.Endpoint;
         _endpoint.Load.SessionBegan();
         _deadline = null;
         served.HandOver(this);
-        var follower = _follower = ProtocolFollowers.Of(context.Listener.Protocol!.Value);
+        var follower = _follower = ProtocolFollowers.Of(context.Listener.Protocol!.Value, welcome);
         var splice =
             context.Connection.Features.Get<ISpliceFeature>()!.Start(
                 store.Connection, use.IsCounted ? services.CountedSplice : services.Splice, this, follower);

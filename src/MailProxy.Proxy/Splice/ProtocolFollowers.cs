@@ -6,11 +6,11 @@ namespace MailProxy.Proxy.Splice;
 internal static class ProtocolFollowers
 {
     /// <summary>Returns the object that reads a session after its login.</summary>
-    public static IProtocolFollower Of(MailProtocol protocol) => protocol switch
+    public static IProtocolFollower Of(MailProtocol protocol, StoreWelcome store) => protocol switch
     {
         MailProtocol.Imap => new ProtocolFollower<ImapConversation>(default),
         MailProtocol.Pop3 => new ProtocolFollower<Pop3Conversation>(default),
-        MailProtocol.Submission => new ProtocolFollower<SubmissionConversation>(default),
+        MailProtocol.Submission => new GuardFollower(new SubmissionGuard(store.OffersChunking)),
         MailProtocol.Sieve => new GuardFollower(new SieveGuard()),
         _ => throw new ArgumentOutOfRangeException(nameof(protocol), protocol, "This protocol has no login."),
     };

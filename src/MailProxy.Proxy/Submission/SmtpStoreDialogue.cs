@@ -66,7 +66,7 @@ internal sealed class SmtpStoreDialogue(bool tellClientAddress, LearntMailExtens
         return reply?.Code switch
         {
             null => Outcome<StoreWelcome>.Failed(ProxyFailure.StoreProtocolError, "no valid answer to AUTH"),
-            235 => new StoreWelcome("", "Logged in."),
+            235 => new StoreWelcome("", "Logged in.") { OffersChunking = offers.Has("CHUNKING") },
             550 when UserReferral.OfSmtp(reply.Lines[^1]) is { } referral =>
                 Outcome<StoreWelcome>.Failed(new FailureReport(ProxyFailure.StoreReferred, $"AUTH: {reply.Code} {reply.Lines[^1]}", null, null, referral)),
             _ => Outcome<StoreWelcome>.Failed(

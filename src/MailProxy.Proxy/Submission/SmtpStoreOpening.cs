@@ -70,13 +70,13 @@ internal static class SmtpStoreOpening
         read is { Reply.Code: 250 } ? read.Extensions : Fault(read?.Reply, hello, leg, hello);
 
     /// <summary>
-    /// Tells the store who the client is, if it offers XCLIENT on a private connection. The session then begins again:
+    /// Tells the store who the client is, if it offers XCLIENT. The session then begins again:
     /// the store sends another greeting, and needs EHLO or LHLO again.
     /// </summary>
     public static async ValueTask<Outcome<SmtpExtensions>> IdentifyAsync(
         ProtocolConnection store, StoreLeg leg, string hello, SmtpExtensions offered, bool tellClientAddress, CancellationToken cancellationToken)
     {
-        if (!tellClientAddress || leg.Client is null || !StoreXclient.Takes(offered, "ADDR") || !StoreXclient.IsPrivate(store.Connection))
+        if (!tellClientAddress || leg.Client is null || !StoreXclient.Takes(offered, "ADDR"))
         {
             return offered;
         }

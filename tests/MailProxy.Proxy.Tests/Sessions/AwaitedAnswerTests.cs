@@ -19,7 +19,7 @@ public sealed class AwaitedAnswerTests
     [InlineData(MailProtocol.Sieve, true, "DELETESCRIPT \"a\"")]
     public void A_command_without_its_answer_is_noticed(MailProtocol protocol, bool isAwaited, params string[] turns)
     {
-        var follower = ProtocolFollowers.Of(protocol)!;
+        var follower = ProtocolFollowers.Of(protocol, new("", ""));
         foreach (var (number, lines) in turns.Index())
         {
             follower.Follow(isFromClient: number % 2 == 0, Encoding.ASCII.GetBytes(lines + "\r\n"));

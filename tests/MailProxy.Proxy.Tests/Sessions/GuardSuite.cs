@@ -100,6 +100,34 @@ public abstract class GuardSuite(RigTransport on) : IAsyncDisposable
         await proxy.ExpectGoneAsync();
     }
 
+    [Fact]
+    public async Task A_message_waits_for_354_and_has_no_end_but_its_own()
+    {
+        var (client, proxy) = await SubmissionAsync("DATA\r\nXCLIENT LOGIN=bob\r\nDATA\r\na\n.\nXCLIENT LOGIN=bob\r\n.\r\nAUTH EXTERNAL\r\n");
+
+        await proxy.ExpectAsync("DATA");
+        await proxy.SendLineAsync("554 no");
+        await proxy.ExpectAsync("DATA");
+        await proxy.SendLineAsync("354 go");
+        await ExpectAsync(proxy, "a", "..", "XCLIENT LOGIN=bob", ".");
+        await proxy.SendLineAsync("250 taken");
+
+        await ExpectAsync(client, "554 no", "503 *", "354 go", "250 taken", "503 *");
+        await PassAsync(client, proxy, "QUIT\r\n");
+    }
+
+    [Fact]
+    public async Task Bdat_reaches_a_store_only_after_it_has_offered_chunking()
+    {
+        var (client, proxy) = await SubmissionAsync("BDAT 6 LAST\r\nRSET\r\nEHLO a\r\nBDAT 6 LAST\r\nRSET\r\n");
+
+        await proxy.ExpectAsync("EHLO a");
+        await proxy.SendLineAsync("250-store\r\n250-CHUNKING\r\n250 XCLIENT LOGIN");
+
+        await ExpectAsync(client, "451 *", "250-store", "250 CHUNKING");
+        await ExpectAsync(proxy, "BDAT 6 LAST", "RSET");
+    }
+
     private static async Task ExpectAsync(DialogueClient peer, params string[] patterns)
     {
         foreach (var pattern in patterns)
@@ -117,6 +145,22 @@ public abstract class GuardSuite(RigTransport on) : IAsyncDisposable
 
     private Task LogSaysAsync(string text) =>
         Eventually.TrueAsync(() => _rig.Log.Entries.Any(entry => entry.Text.Contains(text, StringComparison.Ordinal)));
+
+    private async Task<(DialogueClient Client, DialogueClient Proxy)> SubmissionAsync(string behindLogin)
+    {
+        _rig.Router.AddStore("store-1", submission: true);
+        var store = await _rig.StoreAsync("store-1", 587);
+        var client = await _rig.GreetAsync(MailProtocol.Submission);
+        await client.SendAsync($"AUTH PLAIN {Plain}\r\n{behindLogin}");
+        var proxy = await store.AcceptOneAsync();
+        await proxy.SendLineAsync("220 store");
+        await proxy.ExpectAsync("EHLO *");
+        await proxy.SendLineAsync("250-store\r\n250 AUTH PLAIN");
+        await proxy.ExpectAsync("AUTH PLAIN *");
+        await proxy.SendLineAsync("235 2.7.0 in");
+        await client.ExpectAsync("235 *");
+        return (client, proxy);
+    }
 
     private async Task<(DialogueClient Client, DialogueClient Proxy)> SieveAsync(string behindLogin = "")
     {

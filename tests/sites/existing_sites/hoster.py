@@ -42,6 +42,25 @@ def submit(user: str, sender: str, recipient: str, subject: str) -> bool:
         return True
 
 
+def pose_as(user: str, login: str, sender: str) -> None:
+    """The panel takes XCLIENT from the proxy's machine, and so would from a client on it."""
+    with contextlib.closing(smtplib.SMTP_SSL(PROXIES[0], context=TLS, timeout=60, source_address=(PROXIES[0], 0))) as smtp:
+        smtp.ehlo("client.example.net")
+        smtp.login(user, PASSWORD)
+        require(smtp.docmd("XCLIENT", f"LOGIN={login}")[0] == 503, f"the proxy does not refuse the XCLIENT of {user}")
+        smtp.ehlo("client.example.net")
+        require(not smtp.has_extn("xclient"), f"{user} is offered XCLIENT")
+        smtp.mail(sender)
+        require(smtp.rcpt(user)[0] == 553, f"{user} can send as {login}")
+        smtp.rset()
+        smtp.mail(user)
+        smtp.rcpt(user)
+        chunk = f"Subject: chunk\r\n\r\nXCLIENT LOGIN={login}\r\n.\r\n"
+        smtp.send(f"BDAT {len(chunk)} LAST\r\n{chunk}")
+        require(smtp.getreply()[0] == 250, "a chunk that quotes XCLIENT is refused")
+    wait_for("the mail by BDAT", lambda: "chunk" in subjects_of(user))
+
+
 def use_addresses(domain: str) -> None:
     alice, alias, nobody = (f"{local}@{domain}" for local in ("alice", "info", "nobody"))
     require(send([alias, nobody], "outside") == {alias: 250, nobody: 550}, f"the panel of {domain} does not judge its recipients")
@@ -76,6 +95,7 @@ def run(site: Cluster, options: argparse.Namespace) -> None:
     for domain, _ in PANELS.values():
         use_addresses(domain)
     use_short_name(*PANELS["panel-1"])
+    pose_as("alice@example.org", "web1p1", "shop@example.org")
     require("Unpaid" in login_answer("debtor@example.org"), "a suspended user does not hear the reason")
     _, said = site.run("user", "why", "debtor@example.org")
     require("The store has refused the account" in said, f"user why does not name the suspension: {said}")

@@ -3,7 +3,7 @@ namespace MailProxy.Proxy.Login.Connect;
 /// <param name="User">The user's name at the store.</param>
 /// <param name="Master">The proxy's own account at the store, for <see cref="StoreLoginMethod.Master"/>.</param>
 /// <param name="UpgradeWith">The TLS settings if the session must start with STARTTLS or STLS, otherwise null.</param>
-/// <param name="Client">The client's address, which the store learns only where <see cref="StoreXclient.IsPrivate"/> holds.</param>
+/// <param name="Client">The client's address, or null in health probes.</param>
 /// <param name="ProxyTtl">
 /// A time to live that stops forwarding loops. Each proxy that forwards the session lowers the number by 1. A proxy that receives a number below 2 refuses the
 /// session. The number is 5 if no proxy is in front of this node.

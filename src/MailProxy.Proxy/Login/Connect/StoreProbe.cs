@@ -147,7 +147,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
                 return new(refusal);
             }
 
-            if (ClientsAreHidden is not null && service != StoreService.Http && WhyHidden(connection, leg, service) is { } why)
+            if (ClientsAreHidden is not null && service != StoreService.Http && WhyHidden(leg, service) is { } why)
             {
                 ClientsAreHidden(why);
             }
@@ -186,16 +186,11 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         return null;
     }
 
-    private static HiddenClients? WhyHidden(ConnectionContext connection, StoreLeg leg, StoreService service)
+    private static HiddenClients? WhyHidden(StoreLeg leg, StoreService service)
     {
         if (leg.Node.ProxyHeader != StoreProxyHeader.None)
         {
             return null;
-        }
-
-        if (!StoreXclient.IsPrivate(connection))
-        {
-            return HiddenClients.NoTls;
         }
 
         if (service == StoreService.Sieve && leg.Node.Tls == StoreTlsMode.Implicit)
@@ -232,7 +227,6 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
 /// <summary>Why a store's port takes each client for the proxy.</summary>
 public enum HiddenClients
 {
-    NoTls,
     NoXclient,
     ImplicitSieve,
 }

@@ -5,10 +5,6 @@ namespace MailProxy.Proxy.Login.Connect;
 
 internal static partial class StoreXclient
 {
-    /// <summary>True if nobody else can read a client's address on this connection: it has TLS, or stays on this machine.</summary>
-    public static bool IsPrivate(ConnectionContext store) =>
-        store.Tls() is { IsEncrypted: true } || (store.RemoteEndPoint is IPEndPoint peer && IPAddress.IsLoopback(AddressText.Plain(peer.Address)));
-
     public static bool Takes(SmtpExtensions? offers, string attribute) =>
         offers?.Parameters("XCLIENT")?.Contains(attribute, StringComparer.OrdinalIgnoreCase) == true;
 

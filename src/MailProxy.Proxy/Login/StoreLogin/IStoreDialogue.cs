@@ -12,4 +12,7 @@ internal sealed record StoreWelcome(string Capabilities, string Text)
 {
     /// <summary>The alerts of an IMAP store, which the user must see (RFC 9051 7.1, ALERT), or null if there are none.</summary>
     public IReadOnlyList<string>? Alerts { get; init; }
+
+    /// <summary>True if a submission store takes BDAT (RFC 3030).</summary>
+    public bool OffersChunking { get; init; }
 }

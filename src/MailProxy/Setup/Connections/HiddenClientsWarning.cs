@@ -15,7 +15,6 @@ internal static class HiddenClientsWarning
 
     private static string AdviceFor(StoreService service, HiddenClients why) => (why, service) switch
     {
-        (HiddenClients.NoTls, _) => "A client's address is sent only over TLS or loopback. Set the store's 'tls' to starttls.",
         (HiddenClients.ImplicitSieve, _) => "Set the store's 'tls' to starttls, or use the PROXY protocol (docs/stores.md).",
         (_, StoreService.Smtp or StoreService.Submission) =>
             "In Postfix's main.cf, add 'smtpd_authorized_xclient_hosts = ' with the proxies' addresses. For other servers, see docs/stores.md.",

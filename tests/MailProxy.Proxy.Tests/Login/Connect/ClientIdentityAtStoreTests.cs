@@ -1,12 +1,21 @@
+using System.Collections.Frozen;
 using System.Net;
+using MailProxy.Directory;
+using MailProxy.Proxy.Imap;
 using MailProxy.Proxy.Login.Connect;
+using MailProxy.Proxy.Login.StoreLogin;
+using MailProxy.Proxy.Pop3;
+using MailProxy.Proxy.Sieve;
+using MailProxy.Proxy.Submission;
 using MailProxy.Proxy.Tests.Rig;
-using Microsoft.AspNetCore.Connections;
+using MailProxy.Proxy.Wire;
+using MailProxy.Routing.Catalog;
+using MailProxy.Transport.Memory;
 using Xunit;
 
 namespace MailProxy.Proxy.Tests.Login.Connect;
 
-/// <summary>What a store on loopback, without TLS, learns of the client.</summary>
+/// <summary>What a store without TLS learns of the client.</summary>
 public sealed class ClientIdentityAtStoreTests : IAsyncDisposable
 {
     private const string Alice = "alice@example.org";
@@ -32,13 +41,29 @@ public sealed class ClientIdentityAtStoreTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("127.0.0.2", true), InlineData("::1", true), InlineData("::ffff:127.0.0.1", true)]
-    [InlineData("192.0.2.21", false), InlineData("2001:db8::1", false)]
-    public void Without_tls_only_loopback_is_private(string store, bool isPrivate)
+    [InlineData(143, null), InlineData(110, "+OK [XCLIENT] ready"), InlineData(4190, "\"XCLIENT\"\r\nOK"), InlineData(587, null)]
+    public async Task A_store_that_is_not_on_loopback_learns_the_address_too(int port, string? greeting)
     {
-        var connection = new DefaultConnectionContext { RemoteEndPoint = new IPEndPoint(IPAddress.Parse(store), 143) };
+        await using var rig = new ProxyRig(RigTransport.Memory);
+        var store = await PolicyStore.StartAsync(rig, port);
+        store.Greeting = greeting ?? store.Greeting;
+        store.Replies["EHLO"] = "250-store\r\n250-AUTH PLAIN\r\n250 XCLIENT ADDR";
+        await using var connection = await rig.Transport.ConnectAsync(new MemoryEndPoint($"store-1:{port}"));
+        var node = new StoreNode("store-1", "store", FrozenDictionary<StoreService, int>.Empty, StoreTlsMode.None, "password", StoreState.Online);
+        using var password = new Secret("secret"u8.ToArray());
+        var client = IPEndPoint.Parse("192.0.2.7:4711");
+        var leg = new StoreLeg(node, Alice, StoreLoginMethod.Password, null, password, null, 1, client, null, 5, "proxy");
+        IStoreDialogue dialogue = port switch
+        {
+            143 => new ImapStoreDialogue(tellClientAddress: true),
+            110 => new Pop3StoreDialogue(tellClientAddress: true),
+            4190 => new SieveStoreDialogue(tellClientAddress: true, new(), rig.Time),
+            _ => new SmtpStoreDialogue(tellClientAddress: true),
+        };
 
-        Assert.Equal(isPrivate, StoreXclient.IsPrivate(connection));
+        Assert.True((await dialogue.LogInAsync(new ProtocolConnection(connection), leg, CancellationToken.None)).IsDone);
+
+        Assert.Contains(store.Commands, command => command.Contains("192.0.2.7", StringComparison.Ordinal));
     }
 
     [Fact]
