@@ -11,6 +11,7 @@ public sealed class ImapCapabilities
         _text = string.Join(' ', names);
         _set = new(names, StringComparer.OrdinalIgnoreCase);
         (IsLoginDisabled, HasLiteralPlus) = (Has("LOGINDISABLED"), Has("LITERAL+"));
+        HasUnauthenticate = Has("UNAUTHENTICATE");
     }
 
     /// <summary>True if the server refuses the command LOGIN (RFC 9051 6.2.3).</summary>
@@ -18,6 +19,9 @@ public sealed class ImapCapabilities
 
     /// <summary>True if the server accepts non-synchronizing literals (RFC 7888).</summary>
     public bool HasLiteralPlus { get; }
+
+    /// <summary>True if a session can return to the state before login (RFC 8437).</summary>
+    public bool HasUnauthenticate { get; }
 
     /// <summary>
     /// Reads a server's list of capabilities, with or without the word CAPABILITY at its start. Only names that are valid atoms are kept, because the list is

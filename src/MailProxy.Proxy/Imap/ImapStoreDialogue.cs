@@ -1,4 +1,5 @@
 using MailProxy.Protocols.Addresses;
+using MailProxy.Protocols.Guards;
 
 namespace MailProxy.Proxy.Imap;
 
@@ -74,6 +75,7 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
             }
 
             hasChanged = !ReferenceEquals(current, remembered) && current.ToString() != remembered.ToString();
+            capabilities = current;
         }
 
         if (identify && (await VerdictAsync(store, "I", null, null, await ReadAsync(store, cancellationToken), cancellationToken)).Verdict is null)
@@ -126,7 +128,14 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
             }
         }
 
-        return new StoreWelcome(learnt.ToString(), verdict.Text.Length == 0 ? "Logged in." : verdict.Text) { Alerts = alerts };
+        var canUnauthenticate = learnt.HasUnauthenticate || capabilities.HasUnauthenticate
+            || greeting.Capabilities is { HasUnauthenticate: true };
+        var shown = canUnauthenticate ? ImapGuard.Hide(learnt.ToString()) : learnt.ToString();
+        return new StoreWelcome(shown, verdict.Text.Length == 0 ? "Logged in." : verdict.Text)
+        {
+            Alerts = alerts,
+            OffersUnauthenticate = canUnauthenticate,
+        };
     }
 
     /// <summary>For a health probe: reads the store's greeting and starts TLS, but does not log in. Returns the problem, or null if there is none.</summary>

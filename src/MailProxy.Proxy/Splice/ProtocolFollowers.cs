@@ -8,6 +8,7 @@ internal static class ProtocolFollowers
     /// <summary>Returns the object that reads a session after its login.</summary>
     public static IProtocolFollower Of(MailProtocol protocol, StoreWelcome store) => protocol switch
     {
+        MailProtocol.Imap when store.OffersUnauthenticate => new GuardFollower(new ImapGuard()),
         MailProtocol.Imap => new ProtocolFollower<ImapConversation>(default),
         MailProtocol.Pop3 => new ProtocolFollower<Pop3Conversation>(default),
         MailProtocol.Submission => new GuardFollower(new SubmissionGuard(store.OffersChunking)),

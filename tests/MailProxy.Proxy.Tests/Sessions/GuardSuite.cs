@@ -128,6 +128,32 @@ public abstract class GuardSuite(RigTransport on) : IAsyncDisposable
         await ExpectAsync(proxy, "BDAT 6 LAST", "RSET");
     }
 
+    [Theory]
+    [InlineData("UNAUTHENTICATE", "COMPRESS=DEFLATE IDLE"), InlineData("ID", "UNAUTHENTICATE IDLE COMPRESS=DEFLATE")]
+    public async Task Where_an_imap_store_offers_unauthenticate_that_and_compress_are_hidden_and_refused(string before, string after)
+    {
+        _rig.Stores.TellClientAddress = false;
+        await using var store = await _rig.StoreAsync("store-1", 143);
+        var client = await _rig.SendLoginAsync(MailProtocol.Imap);
+        var proxy = await store.AcceptOneAsync();
+        await proxy.SendLineAsync($"* OK [CAPABILITY IMAP4rev1 SASL-IR AUTH=PLAIN {before}] store");
+        await proxy.ExpectAsync("L AUTHENTICATE *");
+        await proxy.SendLineAsync("L OK in");
+        await proxy.ExpectAsync("D CAPABILITY");
+        await proxy.SendLineAsync($"* CAPABILITY IMAP4rev1 {after}\r\nD OK");
+        await client.ExpectAsync("a OK [CAPABILITY IMAP4rev1 IDLE] in");
+
+        await client.SendLineAsync("b UNAUTHENTICATE\r\nc COMPRESS DEFLATE\r\nd X {18+}\r\nx UNAUTHENTICATE\r\n\r\ne IDLE");
+        await proxy.ExpectAsync("d X {18}");
+        await proxy.SendLineAsync("d BAD");
+        await proxy.ExpectAsync("e IDLE");
+        await proxy.SendLineAsync("+ idling");
+
+        await ExpectAsync(client, "b BAD *", "c BAD *", "d BAD", "+ idling");
+        _rig.Router.Pin("alice@example.org", "store-2");
+        await client.ExpectAsync("\\* BYE *");
+    }
+
     private static async Task ExpectAsync(DialogueClient peer, params string[] patterns)
     {
         foreach (var pattern in patterns)

@@ -15,4 +15,7 @@ internal sealed record StoreWelcome(string Capabilities, string Text)
 
     /// <summary>True if a submission store takes BDAT (RFC 3030).</summary>
     public bool OffersChunking { get; init; }
+
+    /// <summary>True if an IMAP store has offered UNAUTHENTICATE (RFC 8437), before or after the login.</summary>
+    public bool OffersUnauthenticate { get; init; }
 }
