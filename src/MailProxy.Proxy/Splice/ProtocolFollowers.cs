@@ -9,8 +9,8 @@ internal static class ProtocolFollowers
     public static IProtocolFollower Of(MailProtocol protocol, StoreWelcome store) => protocol switch
     {
         MailProtocol.Imap when store.OffersUnauthenticate => new GuardFollower(new ImapGuard()),
-        MailProtocol.Imap => new ProtocolFollower<ImapConversation>(default),
-        MailProtocol.Pop3 => new ProtocolFollower<Pop3Conversation>(default),
+        MailProtocol.Imap => new ImapFollower(),
+        MailProtocol.Pop3 => new GuardFollower(new Pop3Guard()),
         MailProtocol.Submission => new GuardFollower(new SubmissionGuard(store.OffersChunking)),
         MailProtocol.Sieve => new GuardFollower(new SieveGuard()),
         _ => throw new ArgumentOutOfRangeException(nameof(protocol), protocol, "This protocol has no login."),

@@ -15,7 +15,7 @@ public sealed class AwaitedAnswerTests
     [InlineData(MailProtocol.Pop3, false, "DELE 1", "+OK")]
     [InlineData(MailProtocol.Pop3, true, "DELE 1", "+OK", "QUIT")]
     [InlineData(MailProtocol.Pop3, true, "DELE 1\r\nQUIT", "+OK")]
-    [InlineData(MailProtocol.Pop3, true, "XTND", "-ERR", "QUIT")]
+    [InlineData(MailProtocol.Pop3, false, "XTND")]
     [InlineData(MailProtocol.Sieve, true, "DELETESCRIPT \"a\"")]
     public void A_command_without_its_answer_is_noticed(MailProtocol protocol, bool isAwaited, params string[] turns)
     {

@@ -154,6 +154,22 @@ public abstract class GuardSuite(RigTransport on) : IAsyncDisposable
         await client.ExpectAsync("\\* BYE *");
     }
 
+    [Fact]
+    public async Task A_pop3_refusal_comes_after_a_large_message()
+    {
+        await using var store = await _rig.StoreAsync("store-1", 110);
+        var client = await _rig.SendLoginAsync(MailProtocol.Pop3);
+        var proxy = await store.AcceptPop3LoginAsync();
+        await client.ExpectAsync("+OK *");
+
+        await client.SendLineAsync("RETR 1\r\nXCLIENT ADDR=192.0.2.1\r\nUSER bob\r\nQUIT");
+        await proxy.ExpectAsync("RETR 1");
+        await PassAsync(proxy, client, $"+OK\r\n{new string('x', 1_000_000)}\r\n.\r\n");
+
+        await ExpectAsync(client, "-ERR *", "-ERR *");
+        await proxy.ExpectAsync("QUIT");
+    }
+
     private static async Task ExpectAsync(DialogueClient peer, params string[] patterns)
     {
         foreach (var pattern in patterns)

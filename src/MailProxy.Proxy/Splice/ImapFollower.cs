@@ -6,28 +6,15 @@ namespace MailProxy.Proxy.Splice;
 /// Tracks the commands and answers between client and store, so that the proxy never inserts its goodbye message in the middle of an answer. Each session has
 /// one instance, so the instance must be small.
 /// </summary>
-internal sealed class ProtocolFollower<TConversation>(TConversation conversation) : IProtocolFollower
-    where TConversation : struct, IConversation, IHasConversationResult
+internal sealed class ImapFollower : IProtocolFollower
 {
     [SuppressMessage("Style", "IDE0044", Justification = "Its methods change it: if it were readonly, each call would change a copy.")]
-    private TConversation _conversation = conversation;
+    private ImapConversation _conversation;
     private bool _hasClientSpokenLast;
 
-    public SpliceStand Stand => _conversation.Stand switch
-    {
-        ConversationStand.Boundary => SpliceStand.Boundary,
-        ConversationStand.Opaque => SpliceStand.Opaque,
-        _ => SpliceStand.Busy,
-    };
+    public SpliceStand Stand => ProtocolFollowers.StandOf(_conversation.Stand);
 
-    public bool AwaitsStore => _conversation switch
-    {
-        { Stand: ConversationStand.Opaque } => _hasClientSpokenLast,
-
-        // An idle POP3 session is at no boundary either, because its goodbye must wait for a command.
-        Pop3Conversation pop3 => !pop3.IsAnswered,
-        _ => Stand == SpliceStand.Busy,
-    };
+    public bool AwaitsStore => Stand == SpliceStand.Opaque ? _hasClientSpokenLast : Stand == SpliceStand.Busy;
 
     public ConversationResult Result => _conversation.Result;
 
@@ -40,8 +27,6 @@ internal sealed class ProtocolFollower<TConversation>(TConversation conversation
     }
 
     public long Unseen(bool isFromClient) => isFromClient ? _conversation.UnseenFromClient : _conversation.UnseenFromStore;
-
-    public int Tail(bool isFromClient) => !isFromClient && _conversation is Pop3Conversation pop3 ? pop3.TailFromStore : 0;
 
     public void Pass(bool isFromClient, long octets)
     {
