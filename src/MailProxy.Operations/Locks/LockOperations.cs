@@ -142,12 +142,15 @@ internal static class LockOperations
             return (known.Name, false);
         }
 
-        if (await directory.LookUpAfreshAsync(typed, limit) is { Users: [var only], Elsewhere: [] })
+        // A catch-all leads to somebody else. So may a forwarding, if the directory cannot say whether the name itself can log in.
+        var found = await directory.LookUpAfreshAsync(typed, limit);
+        var isNoLogin = result is { Outcome: AuthenticationOutcome.NoSuchUser, IsUntold: false };
+        if (found is { Users: [var only], Elsewhere: [], Match: not AddressMatch.CatchAll } && (isNoLogin || found.IsUnlisted))
         {
             return (only.Name, false);
         }
 
-        return (null, result is { Outcome: AuthenticationOutcome.NoSuchUser, IsUntold: false });
+        return (null, isNoLogin);
     }
 
     private static async Task<(string? Name, bool IsUnknown)> FindDomainAsync(IDirectoryProvider directory, string typed, CancellationToken limit) =>

@@ -147,6 +147,8 @@ public sealed class HttpUserDirectory : IDirectoryProvider
         {
             { Outcome: LookupOutcome.Found, Users: [var user] } when request.Kind == CredentialKinds.Tokens && OnlyGetsMailOf(user, request.AuthenticationId) =>
                 new AuthenticationResult(AuthenticationOutcome.NotAuthorized, user, $"the name only forwards mail to {user.Name}; {found.Detail}"),
+            { Outcome: LookupOutcome.Found, Users: [var user] } when request.IsInspection && OnlyGetsMailOf(user, request.AuthenticationId) =>
+                new AuthenticationResult(AuthenticationOutcome.Authenticated, UserOf(request.AuthenticationId), found.Detail) { IsUntold = true },
             { Outcome: LookupOutcome.Found, Users: [var user] } =>
                 new AuthenticationResult(AuthenticationOutcome.Authenticated, user, $"password not checked; {found.Detail}"),
             { Outcome: LookupOutcome.TemporarilyUnavailable } => new AuthenticationResult(AuthenticationOutcome.TemporarilyUnavailable, Detail: found.Detail),
