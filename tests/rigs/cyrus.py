@@ -26,13 +26,14 @@ def start(site: Site, name: str, passwords: Mapping[str, str], lines: str = "") 
 
 
 def start_by_manual(site: Site, name: str, passwords: Mapping[str, str], lines: str = "") -> None:
-    """Starts or restarts a Cyrus whose two files are the manual's, with its line for POP3, and with IMAPS."""
+    """Starts or restarts a Cyrus whose three files are the manual's, with its line for POP3, and with IMAPS."""
     more = 'SERVICES {\n  pop3 cmd="pop3d" listen="pop3"\n  imaps cmd="imapd -s" listen="imaps"'
-    services = blocks("stores.md", "Cyrus")[1].replace("SERVICES {", more)
-    _start(site, name, passwords, manual_lines() + _OWN_LINES + lines, services)
+    settings, services, environment = blocks("stores.md", "Cyrus")
+    _start(site, name, passwords, settings + _OWN_LINES + lines, services.replace("SERVICES {", more), environment)
 
 
-def _start(site: Site, name: str, passwords: Mapping[str, str], lines: str, services: str) -> None:
+def _start(site: Site, name: str, passwords: Mapping[str, str], lines: str, services: str,
+           environment: str = "") -> None:
     # Cyrus refuses a setting that is there twice, so only the last one stays.
     settings = dict(re.findall(r"(?m)^([\w-]+):(.*)", lines))
     site.write(f"{name}/imapd.conf", "".join(f"{key}:{value}\n" for key, value in settings.items()))
@@ -53,6 +54,9 @@ def _start(site: Site, name: str, passwords: Mapping[str, str], lines: str, serv
         chown -R cyrus:mail /run/cyrus {name}/lib {name}/spool
         mount --bind {name}/lib /var/lib/cyrus
         mount --bind {name}/spool /var/spool
+        unset SSL_CERT_FILE SSL_CERT_DIR
+        set -a
+        {environment}
         /usr/lib/cyrus/bin/master -D""", 24)
 
 
