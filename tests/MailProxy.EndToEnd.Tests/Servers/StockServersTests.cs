@@ -14,11 +14,11 @@ public sealed class StockServersTests
     public Task Each_option_of_the_python_rigs_takes_effect_at_its_server() => RunAsync("stock-servers");
 
     [Fact]
-    public Task The_manuals_files_for_cyrus_and_dovecot_are_safe_and_complete() => RunAsync("manual-servers");
+    public Task The_files_that_replace_debians_are_safe_and_complete() => RunAsync("manual-servers");
 
     private static async Task RunAsync(string name)
     {
-        ForeignProgram.Require("dovecot", "postfix", "saslpasswd2", "python3", "openssl", "unshare", "nsenter", "ip");
+        ForeignProgram.Require("dovecot", "postfix", "haproxy", "saslpasswd2", "python3", "openssl", "unshare", "nsenter", "ip");
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
         string[] unpacked = ["debian-13", "cyrus", "courier", "exim"];
         Assert.SkipUnless(

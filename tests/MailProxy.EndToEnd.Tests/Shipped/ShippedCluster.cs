@@ -19,6 +19,8 @@ namespace MailProxy.EndToEnd.Tests.Shipped;
 /// </summary>
 public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
 {
+    private const string OnlyForRoot = "    chroot /var/lib/haproxy\n    user haproxy\n    group haproxy\n";
+
     /// <summary>Each proxy has its own address, because HAProxy sends all health checks to the same port.</summary>
     private static readonly string[] Addresses = ["127.0.2.11", "127.0.2.12"];
 
@@ -150,6 +152,7 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
         .Replace("agent-port 8082", $"agent-port {Port(7082)}", StringComparison.Ordinal)
         .Replace("bind :", "bind 127.0.0.1:", StringComparison.Ordinal)
         .Replace("127.0.0.1:8404", $"127.0.0.1:{Port(7083)}", StringComparison.Ordinal)
+        .Replace(OnlyForRoot, Environment.IsPrivilegedProcess ? OnlyForRoot : "", StringComparison.Ordinal)
         .Replace("maxconn 50000", "maxconn 100", StringComparison.Ordinal)
         .Replace("192.0.2.", "127.0.2.", StringComparison.Ordinal);
 
