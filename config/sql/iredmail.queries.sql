@@ -11,17 +11,30 @@ SELECT m.username AS name, m.password, NOT (m.active AND d.active) AS disabled, 
        JOIN domain AS d ON d.domain = m.domain, (SELECT 1 AS enableimaptls, 1 AS enablepop3tls, 1 AS enablesievetls) AS older
  WHERE NOT d.backupmx AND (m.active AND m.enabledeliver AND d.active OR @protocol IS NOT NULL);
 
--- A catch-all address is stored as the domain alone. A mailbox usually has a row that leads to itself.
+-- A catch-all address is stored as the domain alone. A mailbox usually has a row that leads to itself, and so has a list of mlmmj.
+-- As with iRedAPD, an alias's accesspolicy says who may write to it, and users send only from their personal aliases.
 -- AddressQuery
-SELECT f.forwarding AS name FROM forwardings AS f JOIN domain AS d ON d.domain = f.domain
- WHERE f.address = IF(@local = '', @domain, @user) AND f.active AND d.active AND NOT d.backupmx
-   AND (f.forwarding <> f.address OR EXISTS (SELECT 1 FROM mailbox WHERE username = f.address AND active AND enabledeliver))
+SELECT IF(is_closed, '', forwarding) AS name, IF(is_closed, 0, NULL) AS is_user, may_send_as,
+       CASE policy WHEN 'domain' THEN domains WHEN 'subdomain' THEN CONCAT_WS(',', domains, subdomains)
+                   WHEN 'membersonly' THEN forwarding WHEN 'membersandmoderatorsonly' THEN CONCAT_WS(',', forwarding, moderators)
+                   ELSE IF(policy IN ('', 'public'), NULL, IFNULL(moderators, '')) END AS senders
+  FROM (SELECT f.forwarding, f.is_alias OR f.forwarding = f.address AS may_send_as,
+               f.forwarding = f.address
+                 AND NOT EXISTS (SELECT 1 FROM mailbox WHERE username = f.address AND active AND enabledeliver) AS is_closed,
+               IFNULL((SELECT LOWER(accesspolicy) FROM alias WHERE address = @user), '') AS policy,
+               CONCAT_WS(',', CONCAT('@', f.domain),
+                         (SELECT GROUP_CONCAT('@', alias_domain) FROM alias_domain WHERE target_domain = f.domain)) AS domains,
+               (SELECT GROUP_CONCAT('@', domain) FROM domain WHERE domain LIKE CONCAT('%.', @domain)
+                   AND EXISTS (SELECT 1 FROM alias WHERE address = @user AND LOWER(accesspolicy) = 'subdomain')) AS subdomains,
+               (SELECT GROUP_CONCAT(REPLACE(moderator, '*@', '@')) FROM moderators WHERE address = @user) AS moderators
+          FROM forwardings AS f JOIN domain AS d ON d.domain = f.domain
+         WHERE f.address = IF(@local = '', @domain, @user) AND f.active AND d.active AND NOT d.backupmx) AS targets
 UNION ALL
-SELECT m.username FROM mailbox AS m JOIN domain AS d ON d.domain = m.domain
+SELECT m.username, NULL, 1, NULL FROM mailbox AS m JOIN domain AS d ON d.domain = m.domain
  WHERE m.username = @user AND m.active AND m.enabledeliver AND d.active AND NOT d.backupmx
    AND NOT EXISTS (SELECT 1 FROM forwardings AS f JOIN domain AS o ON o.domain = f.domain WHERE f.address = @user AND f.active AND o.active)
 UNION ALL
-SELECT CONCAT('@', a.target_domain) FROM alias_domain AS a JOIN domain AS d ON d.domain = a.target_domain
+SELECT CONCAT('@', a.target_domain), NULL, 1, NULL FROM alias_domain AS a JOIN domain AS d ON d.domain = a.target_domain
  WHERE a.alias_domain = @domain AND a.active AND d.active AND NOT d.backupmx AND @local = '';
 
 -- DomainQuery

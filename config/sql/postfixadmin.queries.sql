@@ -1,11 +1,15 @@
 -- The queries for "Schema": "postfixadmin", on the tables of Postfixadmin. To change one, copy it into its setting.
 -- @protocol is NULL when the proxy looks for a recipient. In the list of protocols, "none" keeps the list from being empty, which would allow all.
--- Older versions have no column smtp_active. The inner SELECT then finds the one of "older".
+-- Older versions lack the columns smtp_active, totp_secret and password_expiry. The inner SELECT then finds those of "older".
+-- As in Postfixadmin's queries for Dovecot, passwords expire unless the domain's password_expiry is 0, and a user with TOTP cannot use the main password.
 
 -- UserQuery
-SELECT m.username AS name, m.password, NOT m.active AS disabled, m.quota,
+SELECT m.username AS name, NOT m.active AS disabled, m.quota,
+       IF((SELECT totp_secret FROM mailbox WHERE username = m.username) <> '', NULL, m.password) AS password,
+       (SELECT password_expiry FROM domain WHERE domain = @domain) <> 0
+         AND EXISTS (SELECT 1 FROM mailbox WHERE username = m.username AND password_expiry <= NOW()) AS expired,
        IF((SELECT smtp_active FROM mailbox WHERE username = m.username), NULL, 'imap,pop3,sieve,http') AS protocols
-  FROM mailbox AS m, (SELECT 1 AS smtp_active) AS older
+  FROM mailbox AS m, (SELECT 1 AS smtp_active, NULL AS totp_secret, 0 AS password_expiry) AS older
  WHERE m.username = @user AND (m.active OR @protocol IS NOT NULL);
 
 -- The target user#domain@... is the address of the vacation service, which only Postfixadmin's own Postfix knows.

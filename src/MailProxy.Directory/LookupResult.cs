@@ -9,6 +9,12 @@ public sealed record LookupResult(LookupOutcome Outcome, IReadOnlyList<Directory
     /// <summary>True if an alias or group names members who do not exist, and so get nothing.</summary>
     public bool LacksMembers { get; init; }
 
+    /// <summary>Who may write to the address, after a login: names, <c>@domain</c>, or <c>*</c>. Null for everybody.</summary>
+    public IReadOnlyList<string>? Senders { get; init; }
+
+    /// <summary>The names of those <see cref="Users"/> who get the address's mail, but may not send from it.</summary>
+    public IReadOnlyList<string> OnlyReceivers { get; init; } = [];
+
     /// <summary>True if the provider has no list of users, and finds each address in its domains.</summary>
     public bool IsUnlisted { get; init; }
 
@@ -16,6 +22,11 @@ public sealed record LookupResult(LookupOutcome Outcome, IReadOnlyList<Directory
 
     /// <summary>In a chain: the position of the provider that has found the address.</summary>
     public int Link { get; init; }
+
+    /// <param name="user">The user who has logged in, or null.</param>
+    public bool TakesMailFrom(string? user) => Senders is null || (user is not null && Senders.Any(sender =>
+        sender == "*" || user.Equals(sender, StringComparison.OrdinalIgnoreCase)
+        || (sender.StartsWith('@') && user.EndsWith(sender, StringComparison.OrdinalIgnoreCase))));
 
     internal static LookupResult OfUnlisted(DirectoryUser user, string detail) => new(LookupOutcome.Found, [user], detail) { IsUnlisted = true };
 

@@ -220,6 +220,8 @@ internal sealed class RelayTransaction(
     {
         _ when recipient.Doubt is { } doubt => RelayLog.Fail(services, session, recipient.Address, doubt),
         { Outcome: LookupOutcome.Found, Users.Count: 0, Elsewhere.Count: 0 } => Fail(recipient.Address, ProxyFailure.NoSuchUser, "an alias without members"),
+        { Outcome: LookupOutcome.Found } found when !found.TakesMailFrom(policy.IsAuthenticated ? session.User : null) =>
+            Fail(recipient.Address, ProxyFailure.NoSuchUser, "the address takes mail only from certain users"),
         { Outcome: LookupOutcome.Found } found => RouteUsers(recipient, found.Users) ?? SmarthostRoute.AddMembers(this, recipient, session, services),
         { Outcome: LookupOutcome.NoSuchUser } found => Fail(recipient.Address, ProxyFailure.NoSuchUser, found.Detail),
         { Outcome: LookupOutcome.NotOurDomain } when policy.MayLeave && services.NewestSmarthost is not null =>

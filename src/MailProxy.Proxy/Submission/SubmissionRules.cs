@@ -59,7 +59,8 @@ internal sealed class SubmissionRules(DirectoryUser user, SessionContext session
         var found = await services.Directory.LookUpAsync(sender, deadline.Token);
         return found.Outcome switch
         {
-            LookupOutcome.Found when found.Users.Any(other => other.Name == user.Name) => null,
+            LookupOutcome.Found when found.Users.Any(other => other.Name == user.Name)
+                && !found.OnlyReceivers.Contains(user.Name) => null,
             LookupOutcome.TemporarilyUnavailable => (ProxyFailure.DirectoryUnavailable, found.Detail),
             _ => (ProxyFailure.SenderNotOwned, $"<{sender}> (Submission:{nameof(SubmissionOptions.Sender)})"),
         };

@@ -11,6 +11,10 @@ internal sealed class GroupDirectory(string address, (string Name, string Home)[
 {
     public string? Unreadiness => null;
 
+    public IReadOnlyList<string>? Senders { get; init; }
+
+    public IReadOnlyList<string> OnlyReceivers { get; init; } = [];
+
     public ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken) =>
         ValueTask.FromResult(
             new AuthenticationResult(
@@ -21,6 +25,6 @@ internal sealed class GroupDirectory(string address, (string Name, string Home)[
             ? new LookupResult(
                 LookupOutcome.Found,
                 [.. users.Select(user => new DirectoryUser(user.Name, user.Home, FrozenDictionary<string, string>.Empty))])
-            { Elsewhere = elsewhere }
+            { Elsewhere = elsewhere, Senders = Senders, OnlyReceivers = OnlyReceivers }
             : new LookupResult(asked.EndsWith("@example.org", StringComparison.Ordinal) ? LookupOutcome.NoSuchUser : LookupOutcome.NotOurDomain, []));
 }

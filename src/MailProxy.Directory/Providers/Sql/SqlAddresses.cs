@@ -13,7 +13,7 @@ internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, stri
     /// <summary>Returns the users and foreign addresses that get the mail for an address.</summary>
     public async Task<LookupResult> LookUpAsync(AddressName name, CancellationToken cancellationToken)
     {
-        var found = new SqlExpansion();
+        var found = new SqlExpansion(name);
         try
         {
             var (by, members, match) = await FindAsync(name, cancellationToken);
@@ -25,7 +25,7 @@ internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, stri
             }
 
             found.Seen.Add(by.ToString());
-            await ExpandAsync(name, by, members, found, depth: 1, cancellationToken);
+            await ExpandAsync(name, by, members, found, depth: 1, maySendAs: true, cancellationToken);
             if (by.Local.Length > 0)
             {
                 // Logs the alias's members that do not exist. This is skipped for a catch-all: it can forward to a whole domain, in which most addresses
@@ -55,6 +55,8 @@ internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, stri
         {
             Elsewhere = [.. found.Elsewhere],
             LacksMembers = found.Left.Count > 0,
+            Senders = found.Senders,
+            OnlyReceivers = [.. found.Users.Where(user => !found.Owners.Contains(user.Key)).Select(user => user.Value.Name)],
         };
     }
 
@@ -109,20 +111,40 @@ internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, stri
     /// <summary>Looks up the members of an alias, and adds the users and foreign addresses to the results.</summary>
     /// <param name="by">The form of the address that matched: user+detail@domain, user@domain or @domain.</param>
     /// <param name="depth">The number of aliases that led to these members.</param>
+    /// <param name="maySendAs">False if one of those aliases does not let its members send from it.</param>
     private async Task ExpandAsync(
-        AddressName asked, AddressName by, IReadOnlyList<SqlMember> members, SqlExpansion found, int depth, CancellationToken cancellationToken)
+        AddressName asked, AddressName by, IReadOnlyList<SqlMember> members, SqlExpansion found, int depth, bool maySendAs,
+        CancellationToken cancellationToken)
     {
+        // As in the panels, a restriction holds for the address that the sender has written, and not for its members.
+        var isAsked = asked == found.Asked;
+        if (isAsked && members.Any(member => member.Senders is not null))
+        {
+            found.Senders ??= [.. members.SelectMany(member => member.Senders ?? []).Distinct()];
+        }
+
         if (members.Count > 1)
         {
             await SqlPrefetch.RunAsync(queries, known, by, members, cancellationToken);
         }
 
-        foreach (var one in members)
+        foreach (var one in members.Where(member => member != SqlMember.None))
         {
             // As in Postfix, the target "@example.org" replaces only the domain: mail for bob@example.net goes to bob@example.org.
             var member = one.Name.Local.Length > 0
                 ? one : new SqlMember($"{asked.Local}@{one.Name.Domain}", asked with { Domain = one.Name.Domain }, null, null);
             var key = member.Name.ToString();
+            if (isAsked && one.Name.Local.Length == 0)
+            {
+                found.Asked = member.Name;
+            }
+
+            var isOwner = maySendAs && one.MaySendAs;
+            if (isOwner)
+            {
+                found.Owners.Add(key);
+            }
+
             if (found.Count > SqlRows.MaxRows)
             {
                 throw new SqlFaultException(new SqlFault($"{queries.Address.Name}: {by} stands for more than {SqlRows.MaxRows} addresses", IsOfQuestion: true));
@@ -134,12 +156,12 @@ internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, stri
             }
             else if (found.Seen.Add(key))
             {
-                await FollowAsync(member, found, depth, cancellationToken);
+                await FollowAsync(member, found, depth, isOwner, cancellationToken);
             }
         }
     }
 
-    private async Task FollowAsync(SqlMember member, SqlExpansion found, int depth, CancellationToken cancellationToken)
+    private async Task FollowAsync(SqlMember member, SqlExpansion found, int depth, bool maySendAs, CancellationToken cancellationToken)
     {
         if (depth > GroupResolver.MaxDepth)
         {
@@ -148,10 +170,16 @@ internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, stri
         }
 
         var (by, further, _) = await FindAsync(member.Name, cancellationToken);
+        if (further.Count > 0 && further.All(one => one == SqlMember.None))
+        {
+            found.Left.Add(member.Name.ToString());
+            return;
+        }
+
         if (further.Count > 0)
         {
             found.Seen.Add(by.ToString());
-            await ExpandAsync(member.Name, by, further, found, depth + 1, cancellationToken);
+            await ExpandAsync(member.Name, by, further, found, depth + 1, maySendAs, cancellationToken);
             return;
         }
 
@@ -208,4 +236,14 @@ internal sealed class SqlFaultException(SqlFault fault) : Exception(fault.Text)
 /// </param>
 /// <param name="User">The user's data, or null if the row contains several addresses.</param>
 /// <param name="IsUser">True if the member is a user, false if not, and null if the query does not tell.</param>
-internal sealed record SqlMember(string Text, AddressName Name, DirectoryUser? User, bool? IsUser);
+internal sealed record SqlMember(string Text, AddressName Name, DirectoryUser? User, bool? IsUser)
+{
+    /// <summary>Stands for an address that exists and has no members, so that no catch-all gets its mail.</summary>
+    public static SqlMember None { get; } = new("", new("", ""), null, IsUser: false);
+
+    /// <summary>Who may write to the alias. Null for everybody.</summary>
+    public IReadOnlyList<string>? Senders { get; init; }
+
+    /// <summary>False if the member may not send from the alias.</summary>
+    public bool MaySendAs { get; init; } = true;
+}

@@ -1,8 +1,17 @@
 namespace MailProxy.Directory.Providers.Sql;
 
 /// <summary>Collects the users and addresses that get the mail for one address.</summary>
-internal sealed class SqlExpansion
+internal sealed class SqlExpansion(AddressName asked)
 {
+    /// <summary>The address that the sender has written, or what alias domains have made of it.</summary>
+    public AddressName Asked { get; set; } = asked;
+
+    /// <inheritdoc cref="LookupResult.Senders"/>
+    public IReadOnlyList<string>? Senders { get; set; }
+
+    /// <summary>The keys of those <see cref="Users"/> who may send from the address.</summary>
+    public HashSet<string> Owners { get; } = new(StringComparer.Ordinal);
+
     public Dictionary<string, DirectoryUser> Users { get; } = new(StringComparer.Ordinal);
 
     public HashSet<string> Elsewhere { get; } = new(StringComparer.Ordinal);

@@ -13,7 +13,9 @@ internal readonly struct SqlUserRow(SqlRows rows, object?[] values)
 
     // The columns that have a meaning for a login. All other columns become attributes of the user.
     private static readonly FrozenSet<string> Known =
-        FrozenSet.Create(StringComparer.Ordinal, "name", "password", "verdict", "home", "disabled", "expired", "may_act_as", "label", "is_user");
+        FrozenSet.Create(
+            StringComparer.Ordinal, "name", "password", "verdict", "home", "disabled", "expired", "may_act_as", "label", "is_user",
+            "senders", "may_send_as");
 
     public DirectoryUser User() => User(Text("name") ?? throw new SqlRowException("column name is NULL"));
 
@@ -22,10 +24,15 @@ internal readonly struct SqlUserRow(SqlRows rows, object?[] values)
     {
         var names = (Text("name") ?? throw new SqlRowException("column name is NULL")).Split(Separators, StringSplitOptions.RemoveEmptyEntries);
         var isUser = Flag("is_user");
-        var row = this;
+        if (names.Length == 0 && isUser == false)
+        {
+            return [SqlMember.None];
+        }
+
+        var (row, senders, maySendAs) = (this, Words("senders"), Flag("may_send_as") ?? true);
         return [.. names.Select(name => new SqlMember(
             name, NameOf(name) ?? throw new SqlRowException("column name has something that is not of the form user@domain"),
-            names.Length == 1 && !name.StartsWith('@') ? row.User(name) : null, isUser))];
+            names.Length == 1 && !name.StartsWith('@') ? row.User(name) : null, isUser) { Senders = senders, MaySendAs = maySendAs })];
     }
 
     /// <summary>Returns the value of a column as text, or null if the value is NULL or the column is missing.</summary>

@@ -28,6 +28,9 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
 
         """;
 
+    private static readonly string[] Senders =
+        ["alice@example.org", "bob@example.org", "carol@other.example", "dave@sub.example.org", "eve@example.net"];
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -43,8 +46,17 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
               ('guest@example.org', 'guest#EXT#@far.example', 1), ('@both.example', 'alice@example.org', 1), ('own@both.example', 'bob@example.org', 1),
               ('@caught.example', 'bob@example.org', 1);
             INSERT INTO alias_domain VALUES ('both.example', 'example.org', 1), ('caught.example', 'example.net', 1);
-            {(isOld ? "ALTER TABLE mailbox DROP smtp_active" : "")}
+            ALTER TABLE domain ADD password_expiry INT DEFAULT 0;
+            ALTER TABLE mailbox ADD password_expiry DATETIME NOT NULL DEFAULT '2000-01-01', ADD totp_secret VARCHAR(255);
+            UPDATE domain SET password_expiry = 365 WHERE domain = 'example.net';
+            INSERT INTO mailbox (username, password, password_expiry, totp_secret) VALUES ('late@example.net', '{Crypt}', '2001-01-01', NULL),
+              ('fresh@example.net', '{Crypt}', '2999-01-01', NULL), ('careful@example.net', '{Crypt}', '2999-01-01', 'SECRET');
+            {(isOld ? "ALTER TABLE mailbox DROP smtp_active, DROP password_expiry, DROP totp_secret; ALTER TABLE domain DROP password_expiry" : "")}
             """);
+        Assert.Equal(AuthenticationOutcome.Authenticated, await directory.OutcomeAsync("fresh@example.net", "secret"));
+        Assert.Equal(isOld ? "Authenticated" : "Expired", (await directory.OutcomeAsync("late@example.net", "secret")).ToString());
+        Assert.Equal(isOld, await directory.OutcomeAsync("careful@example.net", "secret") == AuthenticationOutcome.Authenticated);
+        await LeadAsync(directory, ("late@example.net", "late"));
         await HoldsAsync(directory, limitsSending: !isOld);
         await LeadAsync(
             directory, ("team@other.example", "alice bob"), ("guest@example.org", "guest#EXT#@far.example"), ("bob+shop@both.example", "bob"),
@@ -85,8 +97,16 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
             INSERT INTO mailbox (username, domain) VALUES ('rowless@example.org', 'example.org');
             INSERT INTO spamalias VALUES ('new@example.org', 'bob@example.org', 2147483647, 0), ('old@example.org', 'bob@example.org', 1, 0),
               ('kept@example.org', 'bob@example.org', 1, 1);
-            {{(isOld ? "ALTER TABLE mailbox DROP authsource; ALTER TABLE spamalias DROP permanent" : "")}}
+            ALTER TABLE alias ADD internal {{Off}}, ADD sender_allowed {{On}};
+            INSERT INTO alias (address, goto, internal, sender_allowed) VALUES ('staff@example.org', 'bob@example.org', 1, 0),
+              ('contact@example.org', 'staff@example.org', 0, 1), ('bin@example.net', 'null@localhost', 0, 1), ('off@example.net', 'off@example.net', 0, 1);
+            INSERT INTO mailbox (username, domain, active, kind) VALUES ('off@example.net', 'example.net', 0, ''), ('room@example.net', 'example.net', 1, 'location');
+            {{(isOld ? "ALTER TABLE mailbox DROP authsource; ALTER TABLE spamalias DROP permanent; ALTER TABLE alias DROP internal, DROP sender_allowed" : "")}}
             """);
+        await LeadAsync(directory, ("bin@example.net", "NoSuchUser"), ("off@example.net", "NoSuchUser"), ("room@example.net", "NoSuchUser"));
+        var staff = isOld ? "everybody" : "alice@example.org bob@example.org carol@other.example";
+        await WriteAsync(directory, ("staff@example.org", staff), ("staff+x@example.org", staff), ("contact@example.org", "everybody"));
+        await SendAsAsync(directory, ("staff@example.org", isOld ? "bob" : ""), ("team@example.org", "alice bob"));
         await HoldsAsync(directory);
         Assert.Equal(AuthenticationOutcome.Authenticated, await directory.OutcomeAsync("alice@example.org", "phone"));
         Assert.Equal(AuthenticationOutcome.WrongPassword, await directory.OutcomeAsync("alice@example.org", "phone", "pop3"));
@@ -118,10 +138,29 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
               ('example.net', 'alice@example.org', 'example.net', 1);
             INSERT INTO alias_domain VALUES ('former.example', 'closed.example', 1);
             INSERT INTO mailbox (username, password, domain) VALUES ('rowless@example.org', '{Crypt}', 'example.org');
+            ALTER TABLE forwardings ADD is_alias {Off};
+            CREATE TABLE alias (address {Text} PRIMARY KEY, accesspolicy VARCHAR(30) NOT NULL DEFAULT '');
+            CREATE TABLE moderators (address {Text}, moderator {Text});
+            INSERT INTO domain VALUES ('sub.example.org', 0, 1);
+            INSERT INTO alias VALUES ('public@example.org', 'public'), ('domain@example.org', 'domain'), ('subdomain@example.org', 'subdomain'),
+              ('members@example.org', 'membersOnly'), ('moderated@example.org', 'moderatorsOnly'), ('allowed@example.org', 'allowedOnly'),
+              ('both@example.org', 'membersAndModeratorsOnly'), ('team@example.org', '');
+            INSERT INTO forwardings SELECT address, 'bob@example.org', 'example.org', 1, 0 FROM alias WHERE accesspolicy <> '';
+            INSERT INTO moderators VALUES ('moderated@example.org', '*@sub.example.org'), ('both@example.org', 'alice@example.org');
+            INSERT INTO forwardings VALUES ('robert@example.org', 'bob@example.org', 'example.org', 1, 1),
+              ('list@example.net', 'list@example.net', 'example.net', 1, 0);
             {(isOld ? "" : $"ALTER TABLE mailbox ADD enableimaptls {On}, ADD enablepop3tls {On}, ADD enablesievetls {On};")}
             {(isOld ? "" : "UPDATE mailbox SET enableimaptls = 0 WHERE username = 'rowless@example.org'")}
             """);
         await HoldsAsync(directory);
+        await WriteAsync(
+            directory, ("public@example.org", "everybody"), ("team@example.org", "everybody"), ("allowed@example.org", ""),
+            ("domain@example.org", "alice@example.org bob@example.org carol@other.example"), ("members@example.org", "bob@example.org"),
+            ("subdomain@example.org", "alice@example.org bob@example.org carol@other.example dave@sub.example.org"),
+            ("moderated@example.org", "dave@sub.example.org"), ("both@example.org", "alice@example.org bob@example.org"),
+            ("members+x@other.example", "bob@example.org"));
+        await SendAsAsync(directory, ("team@example.org", ""), ("robert@example.org", "bob"), ("bob@other.example", "bob"));
+        await LeadAsync(directory, ("list@example.net", "NoSuchUser"));
         await LeadAsync(directory, ("rowless@example.org", "rowless"), ("rowless@other.example", "rowless"), ("a@former.example", "NotOurDomain"));
         Assert.Equal(isOld, await directory.OutcomeAsync("rowless@example.org", "secret", "imap") == AuthenticationOutcome.Authenticated);
     }
@@ -143,7 +182,16 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
               ('@example.net', 'alice@example.org', 'catchall', 'y'), ('@other.example', '@example.org', 'aliasdomain', 'y'),
               ('@both.example', '@example.org', 'aliasdomain', 'y'), ('@both.example', 'alice@example.org', 'catchall', 'y'),
               ('info@other.example', 'bob@example.org', 'alias', 'y');
+            ALTER TABLE mail_forwarding ADD allow_send_as {No};
+            UPDATE mail_forwarding SET allow_send_as = 'y' WHERE type = 'alias';
+            INSERT INTO mail_user (email, postfix) VALUES ('quiet@example.net', 'n');
+            CREATE TABLE mail_access (source {Text}, access {Text}, type SET('recipient', 'sender', 'client'), active {No}) CHARACTER SET utf8mb3;
+            INSERT INTO mail_access VALUES ('burnt@example.net', 'REJECT', 'recipient', 'y'), ('boss@example.org', 'REJECT', 'recipient', 'y'),
+              ('alice@example.org', 'REJECT', 'sender', 'y');
             """);
+        await LeadAsync(directory, ("quiet@example.net", "NoSuchUser"), ("burnt@example.net", "NoSuchUser"));
+        await WriteAsync(directory, ("boss@example.org", string.Join(' ', Senders)), ("alice@example.org", "everybody"));
+        await SendAsAsync(directory, ("team@example.org", ""), ("info@other.example", "bob"), ("boss@example.org", "boss"), ("bob@other.example", "bob"));
         await HoldsAsync(directory);
         Assert.Equal("alice@example.org", (await directory.LogInAsync("al@example.org", "secret")).User?.Name);
         await LeadAsync(directory, ("boss@example.org", "bob boss"), ("bob@both.example", "alice"), ("info@other.example", "bob"));
@@ -181,6 +229,26 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
         foreach (var (address, expected) in addresses)
         {
             Assert.Equal((address, expected), (address, await RecipientsAsync(directory, address)));
+        }
+    }
+
+    private static async Task WriteAsync(SqlUserDirectory directory, params (string Address, string Senders)[] addresses)
+    {
+        foreach (var (address, expected) in addresses)
+        {
+            var found = await directory.LookUpAsync(address, CancellationToken.None);
+            var senders = found.TakesMailFrom(null) ? "everybody" : string.Join(' ', Senders.Where(found.TakesMailFrom));
+            Assert.Equal((address, LookupOutcome.Found, expected), (address, found.Outcome, senders));
+        }
+    }
+
+    private static async Task SendAsAsync(SqlUserDirectory directory, params (string Address, string Owners)[] addresses)
+    {
+        foreach (var (address, expected) in addresses)
+        {
+            var found = await directory.LookUpAsync(address, CancellationToken.None);
+            var owners = found.Users.Select(user => user.Name).Except(found.OnlyReceivers).Select(name => name.Split('@')[0]);
+            Assert.Equal((address, LookupOutcome.Found, expected), (address, found.Outcome, string.Join(' ', owners.Order())));
         }
     }
 
