@@ -47,6 +47,10 @@ internal static partial class ReplyTable
         new(ImapLogin, "NO OVERQUOTA", AccountForNow),
         new(AnyLogin, "BYE*|NO UNAVAILABLE|NO INUSE|NO SERVERBUG|NO TRYLATER|-ERR SYS/TEMP|4*", Server),
 
+        // Dovecot has accepted the master user, and then the user's own passdb has refused.
+        new(ImapLogin, "NO AUTHORIZATIONFAILED", Account, "Authorization failed"),
+        new(Pop3Login | SieveLogin, "-ERR AUTH|NO", Account, "Authorization failed", Dovecot),
+
         // Dovecot, if a passdb or a policy server refuses with a reason. It may do so whatever the password is.
         new(ImapLogin, "NO ALERT", AccountForNow with { MayBeProvoked = true }),
 
@@ -60,7 +64,7 @@ internal static partial class ReplyTable
 
         // In POP3 and ManageSieve, Dovecot has one code for all. Words that are not its own are an account's reason.
         new(Pop3Login | SieveLogin, "-ERR AUTH|NO", Credentials, "Authentication failed", Dovecot),
-        new(Pop3Login | SieveLogin, "-ERR AUTH|NO", Proxy, "Authorization failed|text authentication dis|mechanism|base64", Dovecot),
+        new(Pop3Login | SieveLogin, "-ERR AUTH|NO", Proxy, "text authentication dis|mechanism|base64", Dovecot),
         new(Pop3Login | SieveLogin, "-ERR AUTH|NO", Account with { MayBeProvoked = true }, greeting: Dovecot),
 
         // RFC 3501 6.2.3: NO means "user name or password rejected". Cyrus and Courier add no code.

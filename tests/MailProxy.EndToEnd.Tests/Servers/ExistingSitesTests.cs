@@ -11,7 +11,7 @@ namespace MailProxy.EndToEnd.Tests.Servers;
 public sealed class ExistingSitesTests
 {
     [Theory, InlineData("passwords"), InlineData("split"), InlineData("standby"), InlineData("domains"), InlineData("balancers"), InlineData("hoster")]
-    [InlineData("panels"), InlineData("move_back"), InlineData("stalls")]
+    [InlineData("panels"), InlineData("move_back"), InlineData("stalls"), InlineData("suspensions")]
     public async Task The_proxies_fit_what_a_site_has(string part)
     {
         ForeignProgram.Require("dovecot", "postfix", "saslpasswd2", "haproxy", "keepalived", "curl", "python3", "openssl", "unshare", "nsenter", "ip");

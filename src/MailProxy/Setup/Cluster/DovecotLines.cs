@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using MailProxy.Proxy.Login.StoreLogin;
 
 namespace MailProxy.Setup.Cluster;
 
@@ -9,11 +10,35 @@ internal static class DovecotLines
     public const int LmtpPort = 2424;
     public const int DsyncPort = 2425;
     public const int DoveadmPort = 2480;
-    public const string MasterUser = "mailproxy";
     public const string DoveadmPassword = "doveadm.password";
 
+    private const string MasterUser = "mailproxy";
+    private const string MovesUser = "mailproxy-moves";
     private const string Folder = "dovecot/mailproxy";
     private const string Installed = $"/etc/{Folder}";
+
+    private const string ProxiesPassdb23 = $$"""
+        # The proxies' account. The user's own passdb is asked next, so that a suspension there refuses the login.
+        passdb {
+          driver = passwd-file
+          master = yes
+          args = username_format=%n {{Installed}}/masters
+          result_success = continue
+        }
+        """;
+
+    private const string ProxiesPassdb24 = $$"""
+        # The proxies' account. The user's own passdb is asked next, so that a suspension there refuses the login.
+        passdb mailproxy {
+          driver = passwd-file
+          master = yes
+          auth_username_format = %{user | username}
+          passwd_file_path = {{Installed}}/masters
+          result_success = continue
+        }
+        """;
+
+    private const string NoProxiesPassdb = "# The proxies log in with the users' own passwords.";
 
     private const string Unit = $"""
         # {MachineFolder.Heading}
@@ -31,10 +56,15 @@ internal static class DovecotLines
 
     public static string PasswordFileOf(ClusterMachine dovecot) => $"{dovecot.Name}.master.password";
 
+    /// <summary>Both accounts have the same password. Only that of an operations node reaches suspended users.</summary>
+    public static string MasterUserOf(ClusterMachine node) => node.Is(MachineRole.Operations) ? MovesUser : MasterUser;
+
     public static void Add(ClusterFile cluster, MachineFolder folder)
     {
         var machine = folder.Machine;
         var proxies = cluster.With(MachineRole.Proxy).SelectMany(proxy => proxy.Addresses).ToList();
+        var login = cluster.Proxy.Stores.Access.Find(access => access.Store == machine.Name)?.Login;
+        var getsPasswords = login == StoreLoginMethod.Password;
 
         // The password has 192 random bits, so a slow hash would only make each login slow.
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(folder.Secrets.Password(PasswordFileOf(machine))));
@@ -51,11 +81,14 @@ internal static class DovecotLines
             protocols = $protocols lmtp
             login_trusted_networks = $login_trusted_networks {{string.Join(' ', proxies)}}
 
-            # The proxies' account opens every mailbox, with the rights of its owner.
+            {{(getsPasswords ? NoProxiesPassdb : ProxiesPassdb23)}}
+
+            # The account for moves opens every mailbox, also a suspended user's, with the rights of its owner.
             passdb {
               driver = passwd-file
               master = yes
-              args = username_format=%n {{Installed}}/masters
+              username_filter = {{MovesUser}} {{MovesUser}}@*
+              args = username_format={{MasterUser}} {{Installed}}/masters
             }
             plugin {
               acl_user = %u
@@ -72,11 +105,14 @@ internal static class DovecotLines
               {{string.Join("\n  ", proxies.Select(proxy => $"{proxy} = yes"))}}
             }
 
-            # The proxies' account opens every mailbox, with the rights of its owner.
-            passdb mailproxy {
+            {{(getsPasswords ? NoProxiesPassdb : ProxiesPassdb24)}}
+
+            # The account for moves opens every mailbox, also a suspended user's, with the rights of its owner.
+            passdb {{MovesUser}} {
               driver = passwd-file
               master = yes
-              auth_username_format = %{user | username}
+              username_filter = {{MovesUser}} {{MovesUser}}@*
+              auth_username_format = {{MasterUser}}
               passwd_file_path = {{Installed}}/masters
             }
             acl_user = %{user}

@@ -177,7 +177,7 @@ internal sealed class NodeFiles(ClusterFile cluster, MachineFolder folder)
         return $$"""
             {
               "Store": "{{dovecot.Name}}", "CertificateName": "{{DovecotLines.CertificateNameOf(dovecot)}}",
-              "MasterUser": "{{DovecotLines.MasterUser}}", "MasterPasswordFile": "{{DovecotLines.PasswordFileOf(dovecot)}}"
+              "MasterUser": "{{DovecotLines.MasterUserOf(Machine)}}", "MasterPasswordFile": "{{DovecotLines.PasswordFileOf(dovecot)}}"
             }
             """;
     }
