@@ -15,8 +15,8 @@ public sealed class ChallengeOptions
     public int Rounds { get; set; } = 4_096;
 
     /// <summary>
-    /// File with at least 32 random bytes, from which the proxy makes up salts for unknown users. Use the same file on all proxies. Not set: each proxy uses
-    /// random bytes of its own, so the salt of an unknown user differs between proxies.
+    /// File with at least 32 random bytes, from which the proxy makes up salts for unknown users. Use the same file on all proxies. Required if a SCRAM
+    /// mechanism is offered.
     /// </summary>
     public string? KeyFile { get; set; }
 

@@ -87,6 +87,12 @@ public sealed class AuthenticationOptions
                 + "file, ldap with Mode hash, or a UserQuery with a column password.";
         }
 
+        if (Names.Any(name => name.StartsWith("SCRAM-", StringComparison.Ordinal)) && directory.Challenge.KeyFile is null)
+        {
+            yield return "Directory:Challenge:KeyFile: without it, SCRAM would show clients which users exist. "
+                + "Make the file by 'openssl rand -out FILE 32', and give all proxies the same one.";
+        }
+
         if (FindDigestMechanism() is { } cram && !providers.Any(provider => provider.ShowsSecrets || provider.IsHttp))
         {
             yield return $"{path}:{nameof(Mechanisms)}: {cram} needs a directory that gives the proxy the passwords in clear text ({{PLAIN}}): "

@@ -70,7 +70,8 @@ public sealed class UnsafeSettingsTests : IDisposable
     [InlineData($"{Static} Listeners:0:Protocol=mx", "Directory:Static:Domains", "Directory:Static:Domains:0=example.org")]
     [InlineData($"{Static} Listeners:0:Protocol=lmtp Listeners:0:Address=::1", "Directory:Static:Domains", "Directory:Static:Domains:0=example.org")]
     [InlineData(Tokens, "Directory:OAuth:Domains", "Directory:OAuth:Domains:0=example.org")]
-    public void A_door_for_everybody_needs_its_limit(string settings, string setting, string remedy)
+    [InlineData("Authentication:Mechanisms:0=SCRAM-SHA-256", "Directory:Challenge:KeyFile", "Directory:Challenge:KeyFile=sign-in.key")]
+    public void A_setting_without_a_safe_default_is_required(string settings, string setting, string remedy)
     {
         AssertRefused(settings, setting);
         Assert.Empty(ErrorsOf($"{settings} {remedy}"));

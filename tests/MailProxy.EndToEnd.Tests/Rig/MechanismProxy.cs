@@ -30,6 +30,7 @@ internal sealed class MechanismProxy(DevClusterFixture cluster, MailProxyProcess
     {
         var folder = new TempDirectory();
         var authority = await IssueAsync(folder, user);
+        await System.IO.File.WriteAllBytesAsync(folder.File("challenge.key"), new byte[32]);
         string Tls(string name) => Path.Combine(cluster.Data, "tls", name);
         object Listener(string protocol, string tls) => new { Protocol = protocol, Address = "127.0.0.1", Port = 0, Tls = tls };
         await System.IO.File.WriteAllTextAsync(folder.File("proxy.json"), JsonSerializer.Serialize(new Dictionary<string, object>
@@ -43,7 +44,7 @@ internal sealed class MechanismProxy(DevClusterFixture cluster, MailProxyProcess
             },
             ["Tls"] = new { Certificate = Tls("localhost.pem"), Key = Tls("localhost.key"), ClientAuthorities = authority },
             ["Authentication"] = new { Mechanisms = mechanisms },
-            ["Directory"] = new { Provider = "file", File = new { Path = Path.Combine(cluster.Data, "users.json") } },
+            ["Directory"] = new { File = new { Path = Path.Combine(cluster.Data, "users.json") }, Challenge = new { KeyFile = "challenge.key" } },
             ["Consul"] = new { Address = $"http://127.0.0.1:{cluster.Port(7500)}" },
             ["Stores"] = new
             {
