@@ -146,7 +146,8 @@ public sealed class ProxyConfig : INodeConfig
             errors.AddRange(Listeners[i].Validate($"{nameof(Listeners)}:{i}"));
         }
 
-        foreach (var twice in Listeners.GroupBy(listener => (Address: listener.BoundAddress, listener.Port)).Where(group => group.Key.Port > 0 && group.Count() > 1))
+        var endPoints = Listeners.GroupBy(listener => (Address: listener.BoundAddress, listener.Port));
+        foreach (var twice in endPoints.Where(group => group.Key.Port > 0 && group.Count() > 1))
         {
             errors.Add($"{nameof(Listeners)}: {twice.Key.Address}:{twice.Key.Port} is used {twice.Count()} times.");
         }

@@ -77,7 +77,9 @@ public sealed class HttpAuthOptions
     /// </summary>
     public List<string> DecidesBy { get; set; } = [];
 
-    /// <summary>Local domains, for MX and LMTP. Empty: if LookUp is none, no domain is local; if LookUp is auth, the service decides, and must refuse other domains.</summary>
+    /// <summary>
+    /// Local domains, for MX and LMTP. Empty: if LookUp is none, no domain is local; if LookUp is auth, the service decides, and must refuse other domains.
+    /// </summary>
     public List<string> Domains { get; set; } = [];
 
     /// <summary>

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace MailProxy.Directory.Providers.AuthHttp;
 
 /// <summary>Asks a service that speaks nginx's auth_http protocol, which docs/directory-http.md describes.</summary>
