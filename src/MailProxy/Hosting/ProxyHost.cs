@@ -86,7 +86,7 @@ internal sealed class ProxyHost : INode
         _ = new ProxyHost(parts, config, null, NullLoggerFactory.Instance, TimeProvider.System);
     }
 
-    private static async Task<INode> StartAsync(
+    public static async Task<INode> StartAsync(
         ProxyConfig config, ConfigSource<ProxyConfig>? source, ILoggerFactory loggers, bool ownsLoggers, TimeProvider time, CancellationToken cancellationToken)
     {
         var parts = new NodeParts();
