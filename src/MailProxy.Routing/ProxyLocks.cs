@@ -37,7 +37,7 @@ public sealed class ProxyLocks
 
     /// <summary>Saves the locks that Consul lacks, unless the file has them already.</summary>
     /// <exception cref="IOException">They apply, but are not saved.</exception>
-    public void Save()
+    internal void Save()
     {
         lock (_saving)
         {

@@ -162,6 +162,14 @@ public sealed class RoutingService : IRoutingSource
     public void KeepLastGood(RoutingSnapshotOptions keep) =>
         _lastGood = keep.File.Length == 0 ? null : new RoutingSnapshotWriter(keep, _options, _feeds, _router, _time, _logger) { Loss = _loss };
 
+    /// <summary>Saves the locks now, those from Consul too, so that they also apply after a crash while Consul is down.</summary>
+    /// <exception cref="IOException">They apply, but are not saved.</exception>
+    public void SaveLocks()
+    {
+        Locks.Save();
+        _lastGood?.Flush();
+    }
+
     /// <summary>Lists the routes that Consul has lost, and that this proxy still uses.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public async Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken stop) => LostSince is null ? [] : await _loss.FindAsync(stop);

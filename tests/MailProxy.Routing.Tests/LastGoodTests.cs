@@ -42,6 +42,23 @@ public sealed class LastGoodTests : IDisposable
     }
 
     [Fact]
+    public async Task A_confirmed_lock_outlasts_a_crash_while_consul_is_down()
+    {
+        await using var cluster = await RunningCluster.StartAsync();
+        await KeepAsync(cluster);
+        await using var running = Starting(cluster, new RecordingLogger(), after: TimeSpan.FromMinutes(5), isProxy: true);
+        await running.Router.WaitUntilAsync(() => running.Router.Unreadiness is null);
+        await cluster.PutAsync("mailproxy/locks/alice@example.org", "stolen");
+        await running.Router.WaitUntilAsync(() => running.Router.Locks.Count > 0);
+        running.SaveLocks();
+        await cluster.StopAgentAsync();
+
+        await using var restarted = Starting(cluster, new RecordingLogger(), isProxy: true);
+        await restarted.ReadyAsync(CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(20));
+        Assert.True(restarted.Router.Locks.ContainsKey("alice@example.org"));
+    }
+
+    [Fact]
     public async Task Consuls_answers_replace_saved_routes_except_empty_ones()
     {
         await using var cluster = await RunningCluster.StartAsync();
@@ -135,9 +152,14 @@ public sealed class LastGoodTests : IDisposable
         await service.Router.WaitUntilAsync(() => service.Router.Unreadiness is null);
     }
 
-    private RoutingService Starting(RunningCluster cluster, RecordingLogger log, TimeSpan after = default)
+    private RoutingService Starting(RunningCluster cluster, RecordingLogger log, TimeSpan after = default, bool isProxy = false)
     {
         var service = new RoutingService(cluster.Options, log, TimeProvider.System);
+        if (isProxy)
+        {
+            service.TakePart(new MoveParticipation("proxy-1", "1"), new Moves.ScriptedPresence());
+        }
+
         service.KeepLastGood(new RoutingSnapshotOptions { File = FilePath, After = after });
         service.Start();
         return service;

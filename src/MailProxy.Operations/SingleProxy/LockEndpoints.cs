@@ -41,8 +41,7 @@ internal sealed class LockEndpoints(WatchedNode node, ILogger logger)
             consul.Locks.Lock(name, note);
         }
 
-        // An earlier command may have failed to save the lock.
-        consul.Locks.Save();
+        consul.SaveLocks();
         return Done(name, isChange: !hasLock);
     }
 

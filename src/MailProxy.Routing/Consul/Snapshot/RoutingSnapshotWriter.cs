@@ -18,6 +18,7 @@ internal sealed class RoutingSnapshotWriter(
     // it returns, which may take more than a minute.
     private static readonly TimeSpan ConfirmedWithin = TimeSpan.FromSeconds(90);
 
+    private readonly Lock _writing = new();
     private readonly RoutingSnapshotFile _file = new(keep.File);
     private RoutingView? _written;
     private string? _writtenMark;
@@ -110,6 +111,25 @@ internal sealed class RoutingSnapshotWriter(
     /// ended. A feed first publishes new routes and only then marks them as confirmed, so an earlier call of this method may have skipped them.
     /// </summary>
     public void WriteIfDue()
+    {
+        lock (_writing)
+        {
+            WriteChanges();
+        }
+    }
+
+    /// <summary>Saves the routes without waiting for the next batch, so that a crash cannot bring back older ones.</summary>
+    /// <exception cref="IOException">Older routes stay in the file.</exception>
+    public void Flush()
+    {
+        WriteIfDue();
+        if (_writeFault is { } fault && File.Exists(_file.Path))
+        {
+            throw new IOException($"the change applies, but a restart while Consul is down would undo it, because {fault}");
+        }
+    }
+
+    private void WriteChanges()
     {
         var view = router.View;
         if (view.Loaded != ViewParts.All || feeds.Any(feed => !feed.Status.IsConfirmed || feed.Status.Age > ConfirmedWithin)
