@@ -48,7 +48,7 @@ internal sealed class UserLogin(
     public UncheckedPassword? Unchecked { get; private set; }
 
     /// <summary>For a failed login: false if the name that the client has sent may be a password.</summary>
-    public bool MayLogName => services.Directory.MayLog(attempt.AuthenticationId, _answer);
+    public bool MayLogName => attempt.Mechanism is "GSSAPI" or "EXTERNAL" || services.Directory.MayLog(attempt.AuthenticationId, _answer);
 
     private MailProtocol Protocol => session.Listener.Protocol!.Value;
 
