@@ -79,8 +79,7 @@ public sealed class RelayOptions
     public string PasswordFile { get; set; } = "";
 
     /// <summary>
-    /// Tell the smarthosts the client's IP address and user name by XCLIENT, if they offer XCLIENT. This needs TLS or loopback. Postfix logs the user as
-    /// sasl_username.
+    /// Tell the smarthosts the client's IP address and user name by XCLIENT, if they offer XCLIENT. Postfix logs the user as sasl_username.
     /// </summary>
     /// <remarks>A server offers XCLIENT only to addresses that it trusts (in Postfix: smtpd_authorized_xclient_hosts).</remarks>
     public bool TellClient { get; set; }

@@ -34,8 +34,8 @@ public class StoreLegOptions
     public string TokenIssuer { get; set; } = "mailproxy";
 
     /// <summary>
-    /// Tell stores the client's address and the session id by IMAP ID or XCLIENT, if the store accepts the command. These commands need TLS or loopback. A
-    /// PROXY protocol header carries the client's address even without TLS. If this is off, PROXY protocol headers have the type LOCAL, without an address.
+    /// Tell stores the client's address and the session id by IMAP ID or XCLIENT, if the store accepts the command. If this is off, PROXY protocol headers
+    /// have the type LOCAL, without an address.
     /// </summary>
     public bool TellClientAddress { get; set; } = true;
 
