@@ -81,6 +81,14 @@ jobs:
         with:
           name: fuzz-findings
           path: findings.tar.gz
+  configurations:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    container: buildpack-deps:bookworm
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/prepare
+      - run: MAILPROXY_SCALE=1 tests/run EndToEnd -class '*SeededConfigurationTests'
   advisories:
     runs-on: ubuntu-latest
     timeout-minutes: 15
