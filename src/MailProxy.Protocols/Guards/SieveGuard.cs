@@ -13,8 +13,8 @@ namespace MailProxy.Protocols.Guards;
 /// <remarks>
 /// After a syntax error, Cyrus reads the rest of the line or the next literal as commands. An 8-bit octet in a quoted
 /// string is such an error, and so is a name above its size limit. So the store must never see a command with an error.
-/// A store may also refuse a valid command before its script, and read the script as commands. So a script with the word
-/// UNAUTHENTICATE passes only after a decoy: the same command with an invalid script of the same size, made of LOGOUT.
+/// A store may also refuse a valid command before its script, and read the script as commands. So a script that would then
+/// do harm passes only after a decoy: the same command with an invalid script of the same size, made of LOGOUT.
 /// </remarks>
 public sealed class SieveGuard() : SessionGuard(new SieveConversation())
 {
@@ -172,7 +172,7 @@ public sealed class SieveGuard() : SessionGuard(new SieveConversation())
         }
 
         var needsDecoy = _isScriptSafe && _state != State.AfterDecoy
-            && HasUnauthenticate(Input.Span.Slice(end, (int)size), isWhole: true);
+            && IsHarmfulAsCommands(Input.Span.Slice(end, (int)size), isWhole: true);
         if (needsDecoy && !IsAnswered)
         {
             return Step.NeedsStore;
@@ -196,9 +196,9 @@ public sealed class SieveGuard() : SessionGuard(new SieveConversation())
     {
         var isWhole = Input.Length >= _missing;
         var length = isWhole ? (int)_missing : Input.Length;
-        if (!_isScriptSafe && HasUnauthenticate(Input.Span[..length], isWhole))
+        if (!_isScriptSafe && IsHarmfulAsCommands(Input.Span[..length], isWhole))
         {
-            return GiveUp("the client sent UNAUTHENTICATE within a very large script");
+            return GiveUp("a very large script has UNAUTHENTICATE, or a literal's header");
         }
 
         // The word may have begun in the last octets.
@@ -266,6 +266,24 @@ public sealed class SieveGuard() : SessionGuard(new SieveConversation())
         return line;
     }
 
+    // A literal that such a script opens could swallow a later script's decoy.
+    private static bool IsHarmfulAsCommands(ReadOnlySpan<byte> script, bool isWhole) =>
+        HasUnauthenticate(script, isWhole) || OpensLiteral(script, isWhole);
+
+    private static bool OpensLiteral(ReadOnlySpan<byte> script, bool isWhole)
+    {
+        for (var end = 2; end <= script.Length; end++)
+        {
+            var isLineEnd = end < script.Length ? script[end] is (byte)'\r' or (byte)'\n' : isWhole;
+            if (isLineEnd && script[..end] is [.., (byte)'+' or (>= (byte)'0' and <= (byte)'9'), (byte)'}'])
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     // A word such as "unauthenticated" is no command.
     private static bool HasUnauthenticate(ReadOnlySpan<byte> script, bool isWhole)
     {
@@ -300,7 +318,7 @@ public sealed class SieveGuard() : SessionGuard(new SieveConversation())
 
     // Only a script that the client has sent as a literal gets a decoy.
     private static bool IsHarmfulLiteral(SieveToken token) =>
-        !IsQuotable(token.Octets) && HasUnauthenticate(token.Octets, isWhole: true);
+        !IsQuotable(token.Octets) && IsHarmfulAsCommands(token.Octets, isWhole: true);
 
     private static bool IsName(SieveToken token) =>
         token is { Kind: SieveTokenKind.Text, Octets.Length: <= ShortString }

@@ -34,6 +34,11 @@ public sealed class SubmissionGuard(bool hasChunking) : SessionGuard(new Submiss
     // The part of the client's chunk that the store has not got yet.
     private BdatChunk _chunk;
 
+    // A store that has refused a piece may read this one and later ones as commands. It would then join the end of an
+    // unfinished line to the next command, and might split that before an argument.
+    private bool _hasRefusedPiece;
+    private bool _isLineUnfinished;
+
     private enum State
     {
         Command,
@@ -86,6 +91,7 @@ public sealed class SubmissionGuard(bool hasChunking) : SessionGuard(new Submiss
             }
             else if (isLast && awaited >= State.AwaitsHello)
             {
+                _hasRefusedPiece |= awaited == State.AwaitsPiece && !line.StartsWith("2"u8);
                 Discard(_chunk.Size, isLineNext: false);
                 _chunk = default;
                 _message = isGoAhead ? (new(isDotted: true), new()) : null;
@@ -114,6 +120,8 @@ public sealed class SubmissionGuard(bool hasChunking) : SessionGuard(new Submiss
                 return Refuse("500 5.5.2 Line too long, or a control character in it.\r\n"u8);
             case "BDAT":
                 return BeginChunk(line[verb.Length..].TrimStart((byte)' '), end);
+            case var _ when _hasRefusedPiece && _isLineUnfinished && blank >= 0:
+                return Refuse("503 5.5.1 Send RSET first.\r\n"u8);
             case "EHLO" or "HELO":
                 _state = State.AwaitsHello;
                 break;
@@ -126,6 +134,7 @@ public sealed class SubmissionGuard(bool hasChunking) : SessionGuard(new Submiss
                 return Refuse("500 5.5.2 Unknown command.\r\n"u8);
         }
 
+        _isLineUnfinished = false;
         LineToStore(line);
         Input.Remove(end);
         return Step.Done;
@@ -188,6 +197,7 @@ public sealed class SubmissionGuard(bool hasChunking) : SessionGuard(new Submiss
         _chunk = _chunk with { Size = _chunk.Size - length };
         var last = _chunk is { Size: 0, IsLast: true } ? " LAST" : "";
         LineToStore(Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"BDAT {length}{last}")));
+        _isLineUnfinished = length > 0 && Input.Span[length - 1] != '\n';
         PassLiteral(length);
         _state = State.AwaitsPiece;
         return Step.Done;

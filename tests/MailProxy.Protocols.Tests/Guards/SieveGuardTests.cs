@@ -17,6 +17,8 @@ public sealed partial class SieveGuardTests
     [InlineData("CHECKSCRIPT {15+}\r\nunauthenticated\r\n", "CHECKSCRIPT {15+}\r\nunauthenticated\r\n")]
     [InlineData(
         "CHECKSCRIPT {14+}\r\nUNAUTHENTICATE\r\n", "CHECKSCRIPT {14+}\r\n}\r\nLOGOUT\r\n}\r\n\r\nCHECKSCRIPT {14+}\r\nUNAUTHENTICATE\r\n")]
+    [InlineData("CHECKSCRIPT {9+}\r\nNOOP {9+}\r\n", "CHECKSCRIPT {9+}\r\n}\r\nLOGOUT\r\nCHECKSCRIPT {9+}\r\nNOOP {9+}\r\n")]
+    [InlineData("CHECKSCRIPT {9+}\r\n\"${1}\";\n}\r\n", "CHECKSCRIPT {9+}\r\n\"${1}\";\n}\r\n")]
     [InlineData("PUTSCRIPT \"\u00c3\u00bc\" {1+}\r\nx\r\n", "PUTSCRIPT {2+}\r\n\u00c3\u00bc {1+}\r\nx\r\n")]
     public void A_command_is_written_anew(string client, string heard)
     {

@@ -74,6 +74,15 @@ public sealed partial class SubmissionGuardTests
         Assert.Equal(("BDAT 1\r\nXNOOP\r\n", "554 250"), (store.Heard, CodesOf(store)));
     }
 
+    [Fact]
+    public void The_end_of_a_refused_chunk_does_not_turn_an_argument_into_a_command()
+    {
+        var store = Play($"BDAT 2043\r\n{new string('x', 2_043)}NOOP XCLIENT LOGIN=bob\r\n");
+
+        Assert.DoesNotContain("XCLIENT", store.Heard, StringComparison.Ordinal);
+        Assert.Equal("503 503", CodesOf(store));
+    }
+
     [Theory]
     [InlineData(false, "NOOP", "451"), InlineData(true, "HELO a", "451"), InlineData(false, "EHLO a", "250")]
     public void Bdat_needs_the_stores_latest_offer(bool hasChunking, string first, string code)
