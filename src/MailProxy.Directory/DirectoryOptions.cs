@@ -66,8 +66,7 @@ public sealed class DirectoryOptions : ProviderOptions
         PassOn();
         foreach (var (index, link) in Chain.Index())
         {
-            var stores = Chain.Skip(index + 1).Where(later => later.IsStore && link.HasSameUsersAs(later));
-            link.File.UnlistedDomains = [.. stores.SelectMany(later => later.Store.Domains)];
+            link.File.UnlistedDomains = [.. Chain.Skip(index + 1).Where(link.HasSameUsersAs).SelectMany(later => later.UnlistedDomains)];
         }
 
         var errors = !IsChain
@@ -139,6 +138,13 @@ public sealed class DirectoryOptions : ProviderOptions
 
     private IEnumerable<string> ValidateUsers(ChainLinkOptions link, string path)
     {
+        var later = Chain.Skip(Chain.IndexOf(link) + 1).FirstOrDefault(other => other.ListsUsers && link.HasSameUsersAs(other));
+        if (link is { IsOAuth: true, UnlistedDomains.Count: > 0 } && later is not null)
+        {
+            yield return $"{path}:OAuth:Domains: this provider would take each address in these domains, and hide the aliases and homes of '{later.EffectiveName}'. "
+                + "Name that provider in OAuth:Users instead, or put it first.";
+        }
+
         if (link.IsOAuth && Chain.Exists(other => other.IsStore && other.EffectiveName == link.OAuth.Users))
         {
             yield return $"{path}:OAuth:Users: the provider store knows a user only by the password. Leave this setting out.";

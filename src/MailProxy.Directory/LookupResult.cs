@@ -12,7 +12,7 @@ public sealed record LookupResult(LookupOutcome Outcome, IReadOnlyList<Directory
     /// <summary>Who may write to the address, after a login: names, <c>@domain</c>, or <c>*</c>. Null for everybody.</summary>
     public IReadOnlyList<string>? Senders { get; init; }
 
-    /// <summary>The names of those <see cref="Users"/> who get the address's mail, but may not send from it.</summary>
+    /// <summary>The names of those <see cref="Users"/> and members <see cref="Elsewhere"/> who get the address's mail, but may not send from it.</summary>
     public IReadOnlyList<string> OnlyReceivers { get; init; } = [];
 
     /// <summary>True if the provider has no list of users, and finds each address in its domains.</summary>

@@ -92,6 +92,18 @@ public class ProviderOptions
     /// <summary>The chain's setting <c>RecipientDelimiter</c>, or null if no chain sets it.</summary>
     internal string? ChainDelimiter { get; set; }
 
+    internal bool ListsUsers => !(IsHttp || IsOAuth || IsStore || IsStatic);
+
+    /// <summary>The domains in which this provider finds every address, because it has no list of users.</summary>
+    internal IReadOnlyList<string> UnlistedDomains => this switch
+    {
+        { IsStore: true } => Store.Domains,
+        { IsStatic: true } => Static.Domains,
+        { IsOAuth: true } => OAuth.Domains,
+        { IsHttp: true, HttpAuth.LookUp: HttpLookUp.None } => HttpAuth.Domains,
+        _ => [],
+    };
+
     /// <summary>True if a chain asks this provider only about the domains that its entry lists.</summary>
     internal virtual bool HasChainDomains => false;
 

@@ -18,7 +18,9 @@ internal static class LockOperations
         var note = request is LockUserRequest locking ? NoteOf(call, locking.Reason) : null;
         if (note is not null && isUnknown && !name.Contains('@', StringComparison.Ordinal))
         {
-            throw new OperationException($"The directory does not know {name}. Nothing was locked, because that would lock {name}@ in each domain. Give the whole address.");
+            throw new OperationException(
+                $"The directory does not know {name}. Nothing was locked, because that would lock {name}@ in each domain. "
+                + "Give the whole address. To end the sessions of a deleted user, run 'mailproxy sessions kick'.");
         }
 
         // An alias that was locked while the directory was down has a lock of its own.

@@ -25,7 +25,7 @@ public sealed class MarkedAccountTests
         using var folder = new TempDirectory();
         await using var server = new LdapDouble();
         server.Add("uid=alice,dc=example,dc=org", ("mail", [Alice]), ("userPassword", [main]), ("appPassword", ["phone::{PLAIN}phone"]));
-        await using IDirectoryProvider directory = provider == "ldap"
+        await using var directory = provider == "ldap"
             ? await Doubles.StartAsync(server, options => (options.Mode, options.AppPasswords) = (LdapMode.Hash, "appPassword"))
             : await StartAsync(provider, main, folder);
 

@@ -42,8 +42,8 @@ public sealed class BadFilesTests : IDisposable
         Assert.Equal(good, await ThumbprintAsync(imaps));
         Assert.Contains("[!] certificates: The certificate in ", await ReadyAsync(health), StringComparison.Ordinal);
 
-        await ConfigureAsync("for ever");
-        Assert.Contains("'for ever' is not a time like", await ReloadAsync(api), StringComparison.Ordinal);
+        await ConfigureAsync("forever");
+        Assert.Contains("'forever' is not a time like", await ReloadAsync(api), StringComparison.Ordinal);
         Assert.Contains("has errors, so this node could not start again", await ReadyAsync(health), StringComparison.Ordinal);
 
         WriteCertificate(DateTimeOffset.UtcNow.AddDays(300));

@@ -267,6 +267,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
         var elsewhere = new List<string>();
         var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase) { address };
         var lacksMembers = group.LacksMembers;
+        var onlyReceivers = group.OnlyReceivers.ToHashSet(StringComparer.Ordinal);
         var waiting = new Queue<string>(group.Elsewhere.Where(seen.Add));
         while (waiting.TryDequeue(out var member))
         {
@@ -285,6 +286,8 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
                     break;
                 default:
                     lacksMembers |= found.LacksMembers || found.Outcome == LookupOutcome.NoSuchUser;
+                    onlyReceivers.UnionWith(
+                        onlyReceivers.Contains(member) ? found.Users.Select(user => user.Name).Concat(found.Elsewhere) : found.OnlyReceivers);
                     foreach (var user in found.Users)
                     {
                         users.TryAdd(user.Name, user);
@@ -301,7 +304,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
 
         return users.Count + elsewhere.Count == 0
             ? new LookupResult(LookupOutcome.NoSuchUser, [], $"{group.Detail}; an alias without members")
-            : group with { Users = [.. users.Values], Elsewhere = elsewhere, LacksMembers = lacksMembers };
+            : group with { Users = [.. users.Values], Elsewhere = elsewhere, LacksMembers = lacksMembers, OnlyReceivers = [.. onlyReceivers] };
     }
 
     private IEnumerable<ChainLink> Taking(CredentialKinds kind) => links.Where(link => (link.Provider.Takes & kind) != 0);

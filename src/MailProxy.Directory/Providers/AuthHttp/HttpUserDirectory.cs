@@ -94,6 +94,15 @@ public sealed class HttpUserDirectory : IDirectoryProvider
             return LookupResult.OfUnlisted(UserOf(_domains.UserOf(address, _delimiters)), "the address was not looked up: the store decides");
         }
 
+        var found = await AskAboutAsync(address, cancellationToken);
+        var plain = _domains.UserOf(address, _delimiters);
+        return found.Outcome == LookupOutcome.NoSuchUser && plain != _domains.OneForm(address)
+            ? (await AskAboutAsync(plain, cancellationToken)).FoundBy(AddressMatch.WithoutDetail)
+            : found;
+    }
+
+    private async ValueTask<LookupResult> AskAboutAsync(string address, CancellationToken cancellationToken)
+    {
         var (answer, url) = await AskAsync(address, RequestHeaders.OfLookUp(_domains.AsKnown(address)), cancellationToken);
         switch (answer)
         {

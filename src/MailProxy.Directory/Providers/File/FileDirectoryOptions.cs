@@ -56,7 +56,7 @@ public sealed class FileDirectoryOptions
             Homeless = file.Table?.Homeless.Select(user => file.Table.UserOf(user).Name).FirstOrDefault();
             Elsewhere = file.Table?.Elsewhere is { } first ? $"{Path}: {first}" : null;
             var hidden = UnlistedDomains.Where(domain => file.Table?.LookUp($"{Guid.NewGuid():N}@{domain}").Match == AddressMatch.CatchAll).Select(domain =>
-                $"{path}:{nameof(Path)}: the catch-all address @{domain} cannot work here, because only the stores know who else has a mailbox in that domain. "
+                $"{path}:{nameof(Path)}: the catch-all address @{domain} cannot work here, because a later provider takes every address in that domain. "
                 + "Move it to the store.");
             return [.. file.Errors.Select(error => $"{Path}: {error}"), .. hidden];
         }

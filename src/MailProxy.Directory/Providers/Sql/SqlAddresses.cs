@@ -51,12 +51,14 @@ internal sealed class SqlAddresses(SqlQueries queries, SqlLookupRows known, stri
 
         var others = found.Elsewhere.Count == 0 ? "" : $" and {found.Elsewhere.Count} address(es) in other domains";
         var what = found.Count == 1 && found.Users.ContainsKey(name) ? "user" : $"alias of {found.Users.Count} user(s){others}";
+        var users = found.Users.Where(user => !found.Owners.Contains(user.Key)).Select(user => user.Value.Name);
+        var addresses = found.Elsewhere.Where(address => !found.Owners.Contains(AddressName.Parse(address, null)?.ToString() ?? ""));
         return new LookupResult(LookupOutcome.Found, [.. found.Users.Values], what + missing)
         {
             Elsewhere = [.. found.Elsewhere],
             LacksMembers = found.Left.Count > 0,
             Senders = found.Senders,
-            OnlyReceivers = [.. found.Users.Where(user => !found.Owners.Contains(user.Key)).Select(user => user.Value.Name)],
+            OnlyReceivers = [.. users, .. addresses],
         };
     }
 

@@ -50,11 +50,31 @@ public sealed class ChainAddressTests : IDisposable
         Assert.Equal(LookupOutcome.TemporarilyUnavailable, (await directory.LookUpAsync("bob@example.org", CancellationToken.None)).Outcome);
     }
 
-    [Fact]
-    public void A_catch_all_that_the_stores_hide_is_an_error()
+    [Theory, InlineData("store"), InlineData("oauth"), InlineData("http")]
+    public void A_catch_all_that_a_later_provider_hides_is_an_error(string later)
     {
-        Assert.Contains("@example.org cannot work", Assert.Single(Chain("file", "store").Validate("Directory")), StringComparison.Ordinal);
+        Assert.Contains("@example.org cannot work", Assert.Single(Chain("file", later).Validate("Directory")), StringComparison.Ordinal);
         Assert.Empty(Chain("file", "file").Validate("Directory"));
+    }
+
+    [Fact]
+    public void An_issuer_that_would_hide_a_list_of_users_is_an_error()
+    {
+        var chain = Chain("file", "oauth");
+        chain.Chain.Reverse();
+        Assert.StartsWith("Directory:Chain:0:OAuth:Domains: this provider would take", Assert.Single(chain.Validate("Directory")), StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(0), InlineData(1)]
+    public async Task A_member_at_another_provider_may_send_from_an_alias_only_if_its_row_says_so(int maySendAs)
+    {
+        var chain = Chain("sqlite", "file");
+        chain.Chain[0].Sql.AddressQuery = $"SELECT 'bob@example.org' AS name, {maySendAs} AS may_send_as WHERE @user = 'ceo@example.net'";
+        chain.Chain[0].Sql.DomainQuery = "SELECT @domain = 'example.net'";
+        await using var directory = UserDirectoryFactory.Create(chain, NullLoggerFactory.Instance, TimeProvider.System);
+        await directory.StartAsync(CancellationToken.None);
+        var found = await directory.LookUpAsync("ceo@example.net", CancellationToken.None);
+        Assert.Equal(maySendAs == 0, found.OnlyReceivers.Contains(Assert.Single(found.Users).Name));
     }
 
     private void WriteUsers(string file, string users) =>
@@ -67,6 +87,8 @@ public sealed class ChainAddressTests : IDisposable
         one.Sql.AddressQuery = "SELECT 'jean@example.org' AS name WHERE @user IN ('jean@example.org', '@example.org')";
         var other = new ChainLinkOptions { Provider = later, File = new() { Path = _folder.File("later.json") } };
         other.Store.Domains = ["example.org"];
+        other.OAuth = new() { Issuer = "https://login.example.org", Audiences = ["mail"], Domains = ["example.org"] };
+        other.HttpAuth = new() { Urls = ["http://127.0.0.1:9000/auth"], Domains = ["example.org"] };
         one.Sql.UserQuery = "SELECT 'jean@example.org' AS name, '{PLAIN}x' AS password WHERE @user = 'jean@example.org'";
         one.Sql.DomainQuery = "SELECT @domain = 'example.org'";
         return new() { Provider = "chain", RecipientDelimiter = "+-", Chain = [one, other] };

@@ -34,6 +34,16 @@ public sealed class HttpAddressTests
         Assert.Equal(user, Assert.Single((await directory.LookUpAsync(address, default)).Users).Name);
     }
 
+    [Fact]
+    public async Task A_service_that_refuses_a_subaddress_is_asked_about_its_user()
+    {
+        await using var service = new AuthHttpService(request => Answer(
+            $"Auth-Status: {(request["Auth-SMTP-To"] == "RCPT TO:<bob@example.org>" ? "OK" : "Unknown")}"));
+        await using var rig = new HttpAuthRig(new HttpAuthOptions { Urls = [service.Url], Domains = ["example.org"], LookUp = HttpLookUp.Auth });
+        Assert.Equal("bob@example.org", Assert.Single((await rig.Directory.LookUpAsync("bob+shop@example.org", default)).Users).Name);
+        Assert.Equal(LookupOutcome.NoSuchUser, (await rig.Directory.LookUpAsync("eve+shop@example.org", default)).Outcome);
+    }
+
     [Theory]
     [InlineData("OK", LookupOutcome.TemporarilyUnavailable)]
     [InlineData("Unknown domain", LookupOutcome.Found)]

@@ -159,6 +159,7 @@ public sealed class TokenChainTests : IAsyncLifetime
     {
         var options = Chain();
         (options.Chain[0].OAuth.Users, options.Chain[0].OAuth.Domains) = ("", ["example.org"]);
+        options.Chain.Reverse();
         await using var directory = await StartAsync(options);
         Assert.Equal(expected, (await ByTokenAsync(directory, _issuer.Token(user: user))).Outcome);
     }
