@@ -40,6 +40,12 @@ public sealed record AuthenticationResult(AuthenticationOutcome Outcome, Directo
     /// </summary>
     public bool IsUnchecked { get; init; }
 
+    /// <summary>
+    /// For an operator's question: true if the store decides about names in any domain, and the settings do not show that it tells
+    /// domains apart. Dovecot does not with <c>auth_username_format = %n</c>.
+    /// </summary>
+    public bool MayIgnoreDomain { get; init; }
+
     /// <summary>True if the account counts as disabled only because an operator has locked it.</summary>
     public bool IsLocked { get; init; }
 

@@ -7,7 +7,7 @@ internal sealed class LoggedNames(IDirectoryProvider directory, bool? showUnknow
 {
     public override bool MayLog(string name, AuthenticationResult? answer)
     {
-        var isListed = answer is { IsListed: true } or { User.IsOfStore: false, IsUnchecked: false };
+        var isListed = answer is { IsListed: true } or { IsLocked: true } or { User.IsOfStore: false, IsUnchecked: false };
         if (showUnknown == true || isListed || name.Length == 0 || known?.Has(name) == true)
         {
             return true;

@@ -14,7 +14,7 @@ internal static class LockOperations
     public static async Task<LockAnswer> SetUserAsync(OperationCall call, UserLockRequest request)
     {
         var typed = request.User.Trim().ToLowerInvariant();
-        var (name, isUnknown) = await AskDirectoryAsync(call, typed, (directory, limit) => FindUserAsync(directory, typed, limit));
+        var (name, isUnknown) = await AskDirectoryAsync(call, typed, (directory, limit) => FindUserAsync(directory, typed, request is LockUserRequest ? call.Notes : TextWriter.Null, limit));
         var note = request is LockUserRequest locking ? NoteOf(call, locking.Reason) : null;
         if (note is not null && isUnknown && !name.Contains('@', StringComparison.Ordinal))
         {
@@ -89,7 +89,8 @@ internal static class LockOperations
         var told = answers.Values();
         if (nodes.Consul is null && told.Count == 0)
         {
-            throw new OperationException($"{answers[0].Proxy.Node} did not confirm the change: {answers[0].Problem}");
+            throw new OperationException(
+                $"{answers[0].Proxy.Node} did not confirm the change: {answers[0].Problem?.TrimEnd('.')}. Nothing else keeps the change, so repeat the command.");
         }
 
         // A proxy without an admin API gets the lock from Consul too, but cannot confirm it.
@@ -136,10 +137,24 @@ internal static class LockOperations
         return (typed, false);
     }
 
-    private static async Task<(string? Name, bool IsUnknown)> FindUserAsync(IDirectoryProvider directory, string typed, CancellationToken limit)
+    private static async Task<(string? Name, bool IsUnknown)> FindUserAsync(
+        IDirectoryProvider directory, string typed, TextWriter notes, CancellationToken limit)
     {
         var result = (directory.Takes & CredentialKinds.Passwords) == 0 ? null : await directory.InspectAsync(typed, "imap", limit);
-        if (result is { User: { } known } && (!result.IsUntold || known.IsOfStore))
+        if (result is { IsUntold: true, User: { } unseen } && (unseen.IsOfStore || result.MayIgnoreDomain))
+        {
+            await notes.WriteLineAsync($"Only the store knows whether {typed} exists. So it must be spelt as 'mailproxy sessions' shows it.");
+            var at = unseen.Name.LastIndexOf('@');
+            if (!result.MayIgnoreDomain || at <= 0)
+            {
+                return (unseen.Name, false);
+            }
+
+            await notes.WriteLineAsync("The store may ignore the domain in a name. If it tells your domains apart, list them in the directory's Domains.");
+            return (unseen.Name[..at], false);
+        }
+
+        if (result is { User: { } known, IsUntold: false })
         {
             return (known.Name, false);
         }

@@ -77,7 +77,9 @@ internal sealed class LockEndpoints(WatchedNode node, ILogger logger)
     {
         if (!LockNames.IsDomain(name))
         {
+            var one = new Dictionary<string, string> { [name] = "" };
             node.Directory.Forget(name);
+            node.Directory.ForgetWhere(user => LockNames.Find(one, user.Name) is not null);
             return new(isChange);
         }
 

@@ -31,7 +31,7 @@ internal static class LockFile
         {
             throw new IOException(
                 $"the change applies, but a restart would undo it, because '{path}' cannot be written: {exception.Message} "
-                + "Make that folder writable, or name another in Routing:LockFile (with Consul: Routing:LastGood:File). Then repeat the command",
+                + "Make that folder writable, or name another in Routing:LockFile (with Consul: Routing:LastGood:File)",
                 exception);
         }
     }

@@ -20,7 +20,8 @@ internal static class UncheckedPasswords
         foreach (var (where, remedy) in FindPlaces(config, hasAllUsers: services.Count == providers.Count))
         {
             yield return $"Directory:{services[0].Path}HttpAuth:ChecksPasswords: this is off, so nobody would check passwords {where}. "
-                + $"If your service checks each password, set it to true. If the service only names the server, {remedy}.";
+                + $"If the service only names the server, {remedy}. "
+                + "If it checks each password, set this to true, and confirm that by 'mailproxy check --login USER'.";
         }
     }
 

@@ -54,6 +54,32 @@ public sealed class StolenAccountTests
         Assert.Contains("meanwhile", Assert.Single(await proxy.Node.InboxAsync(Alice)), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("", "The lock also covers carol@ in each domain.")]
+    [InlineData("example.org", "Only the store knows whether carol@example.org exists.")]
+    public async Task A_lock_holds_if_the_store_ignores_the_domain(string domain, string said)
+    {
+        var store = new { Domains = domain.Split(' ', StringSplitOptions.RemoveEmptyEntries) };
+        var imap = new { Protocol = "imap", Address = "127.0.0.1", Port = 0, Tls = "none" };
+        await using var proxy = await WatchedProxy.StartAsync(new { Listeners = new[] { imap }, Directory = new { Provider = "store", Store = store } });
+        Assert.Contains(said, await proxy.RunAsync(0, "user", "lock", Carol), StringComparison.Ordinal);
+        Assert.StartsWith("a NO", await proxy.LogInAsync("carol@other.example"), StringComparison.Ordinal);
+        await proxy.Node.Proxy.SeeAsync(domain.Length == 0 ? "locked: as carol " : "unknown user");
+        Assert.Contains("is no longer locked", await proxy.RunAsync(0, "user", "unlock", Carol), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_lock_never_hits_the_owner_of_a_catch_all_or_each_domain()
+    {
+        await using var proxy = await WatchedProxy.StartAsync();
+        var file = JsonNode.Parse(await File.ReadAllTextAsync(proxy.Folder.File("users.json"), TestContext.Current.CancellationToken))!;
+        file["aliases"]!["@example.org"] = new JsonArray(Alice);
+        await File.WriteAllTextAsync(proxy.Folder.File("users.json"), file.ToJsonString(), TestContext.Current.CancellationToken);
+        Assert.Contains("does not know karol@example.org", await proxy.RunAsync(1, "user", "lock", "karol@example.org"), StringComparison.Ordinal);
+        Assert.Contains("Nothing was locked", await proxy.RunAsync(1, "user", "lock", "karol"), StringComparison.Ordinal);
+        Assert.StartsWith("a OK", await proxy.LogInAsync(Alice), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Sessions_of_a_disabled_or_deleted_account_end_and_right_logins_have_a_limit()
     {

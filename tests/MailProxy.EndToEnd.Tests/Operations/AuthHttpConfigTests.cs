@@ -8,6 +8,20 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 public sealed class AuthHttpConfigTests
 {
     [Theory]
+    [InlineData("OK", "FAILED")]
+    [InlineData("Wrong password", "ok")]
+    public async Task Check_tries_whether_the_service_checks_passwords(string status, string verdict)
+    {
+        using var folder = new TempDirectory();
+        await using var service = new AuthHttpService(_ => AuthHttpService.Answer($"Auth-Status: {status}"));
+        await using var check = MailProxyProcess.Start(
+            "check", await SmallProxy.ConfigureAsync(folder, "auto", 1), "--connect", "--set", "Directory:Provider=http",
+            "--set", $"Directory:HttpAuth:Urls:0={service.Url}", "--set", "Directory:HttpAuth:ChecksPasswords=true");
+        await check.ExitAsync();
+        Assert.Matches($"{verdict} +the refusal of a wrong password for mailproxy-check@", check.Output);
+    }
+
+    [Theory]
     [InlineData("http", "static", 0, "a valid proxy configuration")]
     [InlineData("http", "consul", 0, "Note: Routing:Mode: the proxy listens once Consul has answered")]
     [InlineData("static", "static", 1, "Routing:Stores: routing is static, so name at least one store")]

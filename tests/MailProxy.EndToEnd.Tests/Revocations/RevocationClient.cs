@@ -15,6 +15,7 @@ internal sealed class RevocationClient(ProxyHost proxy, int adminPort) : IDispos
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly List<HttpClient> _browsers = [];
+    private string _userCookie = "";
     private string _consoleCookie = "";
 
     public Task<bool> ImapAsync(string mechanism, string response, X509Certificate2? certificate = null) =>
@@ -25,10 +26,11 @@ internal sealed class RevocationClient(ProxyHost proxy, int adminPort) : IDispos
 
     public async Task<Func<Task<bool>>> SignInAsync(string user, string password)
     {
-        var url = $"http://{proxy.Http.UserEndPoint}";
-        var cookie = await PostAsync(url, "/.mailproxy/sign-in", new() { ["user"] = user, ["password"] = password });
-        return Visiting(NewBrowser(url, cookie), "/v1/mail");
+        _userCookie = await PostAsync(UserUrl, "/.mailproxy/sign-in", new() { ["user"] = user, ["password"] = password });
+        return Visiting(NewBrowser(UserUrl, _userCookie), "/v1/mail");
     }
+
+    public async Task SignOutAsync() => (await NewBrowser(UserUrl, _userCookie).PostAsync("/.mailproxy/sign-out", null)).EnsureSuccessStatusCode();
 
     /// <summary>Returns a second tab of an operator, who has signed in with the admin token.</summary>
     public async Task<Func<Task<bool>>> OpenConsoleAsync(X509Certificate2? certificate)
@@ -47,6 +49,8 @@ internal sealed class RevocationClient(ProxyHost proxy, int adminPort) : IDispos
     }
 
     public void Dispose() => _browsers.ForEach(browser => browser.Dispose());
+
+    private string UserUrl => $"http://{proxy.Http.UserEndPoint}";
 
     private string AdminUrl => $"https://127.0.0.1:{adminPort}";
 

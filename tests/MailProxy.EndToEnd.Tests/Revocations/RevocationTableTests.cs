@@ -79,11 +79,12 @@ public sealed partial class RevocationTableTests
         "a deleted account" => site.RunSqlAsync("DELETE FROM users"),
         "a suspension at the store only" or "a store's refusal, with the provider `store`" => Task.Run(site.Store.Suspend),
         "a revoked certificate" => site.RevokeCertificateAsync(),
+        "a user's sign-out" => site.Client.SignOutAsync(),
         "an operator's sign-out" => site.Client.SignOutOfConsoleAsync(),
         "an operator's new token" => site.ReplaceTokenAsync(),
         _ => throw new InvalidOperationException($"The test does not know the revocation '{revocation}'."),
     };
 
-    [GeneratedRegex(" [¹²³]")]
+    [GeneratedRegex(" [¹²³⁴]")]
     private static partial Regex Footnote();
 }

@@ -51,7 +51,7 @@ internal sealed class Trial(Plan plan, Site site, TestIssuer issuer)
     {
         // Such a proxy is not started, because it would listen beyond loopback.
         var config = Load();
-        if (config.Listeners.Exists(listener => !IPAddress.IsLoopback(IPAddress.Parse(listener.Address))))
+        if (config.Listeners.Exists(listener => !IPAddress.IsLoopback(listener.EndPoint.Address)))
         {
             _oracle.Fault("everybody can deliver by LMTP", "the listener has no Address");
             return;

@@ -66,7 +66,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
             traced = link.Users is null ? traced : traced with { AuthenticationId = "", AuthorizationId = "" };
             result = await link.Provider.AuthenticateAsync(traced, cancellationToken);
             traced.Trace?.Invoke($"{result.Outcome}{(result.Detail.Length > 0 ? $" ({result.Detail})" : "")}");
-            result = result with { Detail = $"{link.Name}: {result.Detail}" };
+            result = result with { Detail = $"{link.Name}: {result.Detail}", MayIgnoreDomain = result.MayIgnoreDomain && link.IsForAll };
             if (result is { Outcome: AuthenticationOutcome.Authenticated, User: { } user } && request.Kind == CredentialKinds.Tokens)
             {
                 return await AdmitAsync(link, user, result, request, cancellationToken);

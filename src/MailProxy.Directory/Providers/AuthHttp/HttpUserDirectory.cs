@@ -44,7 +44,11 @@ public sealed class HttpUserDirectory : IDirectoryProvider
         ArgumentNullException.ThrowIfNull(request);
         if (request.IsInspection && _options.LookUp == HttpLookUp.None)
         {
-            return new AuthenticationResult(AuthenticationOutcome.Authenticated, UserOf(request.AuthenticationId.ToLowerInvariant())) { IsUntold = true };
+            return new AuthenticationResult(AuthenticationOutcome.Authenticated, UserOf(request.AuthenticationId.ToLowerInvariant()))
+            {
+                IsUntold = true,
+                MayIgnoreDomain = !_options.ChecksPasswords && _options.Domains.Count <= 1,
+            };
         }
 
         if (request.IsVouched)

@@ -40,7 +40,7 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
         // An operator's question.
         if (request.IsVouched)
         {
-            return new(AuthenticationOutcome.Authenticated, UserOf(name), Untold) { IsUntold = true };
+            return new(AuthenticationOutcome.Authenticated, UserOf(name), Untold) { IsUntold = true, MayIgnoreDomain = _domains.IsEmpty };
         }
 
         // Some servers take an empty password for an anonymous login at their LDAP server (RFC 4513 5.1.2).

@@ -19,6 +19,11 @@ internal sealed class ProxyConnections(ProxyConfig config, string file, TrialRep
         using var stores = new StoreTrials(config, file, report);
         var hasRoutes = config.Routing.Mode == RoutingMode.Static || await TryConsulAsync(cluster);
         var hasDirectory = await TryDirectoryAsync(cluster);
+        if (hasDirectory)
+        {
+            await WrongPasswordTrial.TryAsync(config, await cluster.DirectoryAsync(report.Stop), users, report);
+        }
+
         if (hasRoutes)
         {
             await TryStoresAsync(cluster, stores, hasDirectory ? users : null);
