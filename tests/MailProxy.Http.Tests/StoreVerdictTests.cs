@@ -32,6 +32,15 @@ public sealed class StoreVerdictTests : HttpTierFixture
     }
 
     [Fact]
+    public async Task The_store_checks_the_password_of_the_user_whom_the_proxy_has_admitted()
+    {
+        using var verdict = new FirstVerdict();
+        Directory.Pending = verdict;
+        var seen = await AnswerAsync(await SendAsync(Request(new Uri(User, "/v1/me"), "ALICE@example.org")));
+        Assert.Equal($"Basic {Convert.ToBase64String("alice@example.org:secret"u8)}", seen.Headers["Authorization"]);
+    }
+
+    [Fact]
     public async Task A_guesser_who_leaves_before_the_answer_is_counted()
     {
         using var verdict = new FirstVerdict();

@@ -39,6 +39,8 @@ internal sealed record BasicCredentials(string User, Secret Password)
         }
     }
 
+    public string ToHeader() => $"{Scheme} {Convert.ToBase64String([.. Encoding.UTF8.GetBytes($"{User}:"), .. Password.Octets.Span])}";
+
     private static BasicCredentials? Split(ReadOnlySpan<byte> octets)
     {
         var colon = octets.IndexOf((byte)':');

@@ -34,6 +34,8 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
         {
             if (result.IsUnchecked)
             {
+                // The store might take the name as it was typed for another user, such as a locked one.
+                context.Request.Headers.Authorization = new BasicCredentials(result.User.Name, secret).ToHeader();
                 AwaitStoreVerdict(context, request, result.Pending);
             }
 

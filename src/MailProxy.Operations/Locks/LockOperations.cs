@@ -14,7 +14,8 @@ internal static class LockOperations
     public static async Task<LockAnswer> SetUserAsync(OperationCall call, UserLockRequest request)
     {
         var typed = request.User.Trim().ToLowerInvariant();
-        var (name, isUnknown) = await AskDirectoryAsync(call, typed, (directory, limit) => FindUserAsync(directory, typed, request is LockUserRequest ? call.Notes : TextWriter.Null, limit));
+        var notes = request is LockUserRequest ? call.Notes : TextWriter.Null;
+        var (name, isUnknown) = await AskDirectoryAsync(call, typed, (directory, limit) => FindUserAsync(directory, typed, notes, limit));
         var note = request is LockUserRequest locking ? NoteOf(call, locking.Reason) : null;
         if (note is not null && isUnknown && !name.Contains('@', StringComparison.Ordinal))
         {

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using MailProxy.Proxy.Login.StoreLogin;
 
 namespace MailProxy.Setup.Cluster;
 
