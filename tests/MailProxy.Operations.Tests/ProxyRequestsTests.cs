@@ -10,7 +10,8 @@ public sealed class ProxyRequestsTests : IAsyncLifetime
 {
     private const string Token = "a-token-of-some-length";
 
-    private readonly WatchedProxy _proxy = new();
+    private readonly TempDirectory _folder = new();
+    private readonly WatchedProxy _proxy;
     private readonly AdminClient _client = new(new(AdminToken.Of(Token), null, null, TimeSpan.FromMinutes(1)));
     private readonly List<string> _served = [];
     private readonly NodeWatch _watch;
@@ -18,6 +19,7 @@ public sealed class ProxyRequestsTests : IAsyncLifetime
 
     public ProxyRequestsTests()
     {
+        _proxy = new(lockFile: _folder.File("locks.json"));
         _watch = new(_proxy.Node);
         _server = new(new(IPAddress.Loopback, 0), () => AdminToken.Of(Token), null, Map, NullLoggerFactory.Instance);
     }
@@ -32,6 +34,7 @@ public sealed class ProxyRequestsTests : IAsyncLifetime
         await _server.DisposeAsync();
         await _watch.DisposeAsync();
         await _proxy.DisposeAsync();
+        _folder.Dispose();
     }
 
     [Fact]

@@ -13,8 +13,8 @@ namespace MailProxy.Operations.Tests;
 /// <summary>A real proxy node with a fake clock. It opens no connection: the test says what its probes find.</summary>
 internal sealed class WatchedProxy : IStoreProbe, IAsyncDisposable
 {
-    public WatchedProxy(int stores = 1)
-        : this(new StaticRouting(new() { Mode = RoutingMode.Static, Stores = [.. Enumerable.Range(1, stores).Select(StoreOf)] }))
+    public WatchedProxy(int stores = 1, string lockFile = "")
+        : this(new StaticRouting(new() { Mode = RoutingMode.Static, Stores = [.. Enumerable.Range(1, stores).Select(StoreOf)], LockFile = lockFile }))
     {
     }
 
