@@ -36,9 +36,12 @@ public sealed class DirectoryOptions : ProviderOptions
     {
         foreach (var (below, provider) in FindPasswordProviders())
         {
-            if (provider is { IsStore: true, Store.Domains.Count: 0 })
+            // A service may only take the logins, and leave the recipients to a later list. It cannot leave them to an earlier one, which lacks its users.
+            var followsList = provider is ChainLinkOptions link
+                && Chain.TakeWhile(other => other != link).Any(earlier => earlier.ListsUsers && earlier.HasSameUsersAs(link));
+            if (provider.MissingDomains is { } setting && (provider.IsStore || followsList))
             {
-                yield return $"{path}:{below}Store:Domains: name your mail domains, or all incoming mail for the stores' users would be refused.";
+                yield return $"{path}:{below}{setting}: name your mail domains, or all incoming mail for this provider's users would be refused.";
             }
 
             if (provider is { IsStatic: true, Static.Domains.Count: 0, HasChainDomains: false })

@@ -94,6 +94,14 @@ public class ProviderOptions
 
     internal bool ListsUsers => !(IsHttp || IsOAuth || IsStore || IsStatic);
 
+    /// <summary>The setting without which this provider has users in any domain, but finds no address. Null if it finds its users' addresses.</summary>
+    internal string? MissingDomains => this switch
+    {
+        { IsStore: true, Store.Domains.Count: 0 } => "Store:Domains",
+        { IsHttp: true, HttpAuth: { LookUp: HttpLookUp.None, Domains.Count: 0 } } => "HttpAuth:Domains",
+        _ => null,
+    };
+
     /// <summary>The domains in which this provider finds every address, because it has no list of users.</summary>
     internal IReadOnlyList<string> UnlistedDomains => this switch
     {

@@ -67,7 +67,7 @@ internal sealed class Oracle(Plan plan, People people)
     public void JudgeMail(string protocol, string address, string? owner, Delivery[] deliveries)
     {
         // An address is nobody's if no provider has the user, or the user's aliases.
-        var providers = owner is null ? [] : plan.ProvidersOf(owner);
+        var providers = owner is null ? [] : plan.ProvidersOf(owner).Where(provider => !plan.ListsRecipientsAfter(provider));
         var isOwned = providers.Any(provider => provider.ListsUsers || address != AliasOf(owner!));
         foreach (var mail in deliveries)
         {

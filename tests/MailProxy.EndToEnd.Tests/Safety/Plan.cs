@@ -114,6 +114,11 @@ internal sealed class Plan
     public IEnumerable<ProviderPlan> ProvidersOf(string user) =>
         AskedAbout(user).Where(provider => provider.Knows(user));
 
+    /// <summary>True for a service that has no local domain, if the catch-alls are in the lists after it.</summary>
+    public bool ListsRecipientsAfter(ProviderPlan service) => service is { Kind: "http", LookUp: "none", Domains: [] }
+        && Providers.TakeWhile(provider => provider != service)
+            .All(provider => provider.CatchAll is null || provider.ChainDomain != service.ChainDomain);
+
     /// <summary>The provider that decides about a user's password.</summary>
     public ProviderPlan? JudgeOf(string user) =>
         ProvidersOf(user).FirstOrDefault(provider => provider.Kind != "oauth");

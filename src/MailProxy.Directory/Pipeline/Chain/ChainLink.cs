@@ -11,6 +11,7 @@ internal sealed class ChainLink
     {
         Provider = provider;
         Name = options.EffectiveName;
+        MissingDomains = options.MissingDomains;
         Users = options.IsOAuth && options.OAuth.Users.Length > 0 ? options.OAuth.Users : null;
         TokenNames = Users is null ? null : new TokenUser(options.OAuth);
         string[] domains = [.. options.Domains.Select(domain => DomainForms.ToAscii(LowerCase.Of(domain)))];
@@ -29,6 +30,9 @@ internal sealed class ChainLink
     public TokenUser? TokenNames { get; }
 
     public IDirectoryProvider Provider { get; }
+
+    /// <inheritdoc cref="ProviderOptions.MissingDomains"/>
+    public string? MissingDomains { get; }
 
     /// <summary>True if the provider lists no domains. It is then responsible for all domains that no other provider lists.</summary>
     public bool IsForAll => _domains.Count == 0 && _parents.Length == 0;

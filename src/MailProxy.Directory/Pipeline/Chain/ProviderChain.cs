@@ -220,6 +220,11 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
         var result = new LookupResult(LookupOutcome.NotOurDomain, [], "no provider is configured for this domain");
         foreach (var (link, name) in Questions(address, links.Where(link => link.Users is null)))
         {
+            if (result.Outcome == LookupOutcome.Found && link.MissingDomains is { } setting)
+            {
+                return new LookupResult(LookupOutcome.TemporarilyUnavailable, [], $"{link.Name}: this may be one of its users; list their domains in {setting}");
+            }
+
             var answer = await (isFresh ? link.Provider.LookUpAfreshAsync(name, cancellationToken) : link.Provider.LookUpAsync(name, cancellationToken));
             if (answer.Outcome == LookupOutcome.TemporarilyUnavailable || IsCloser(answer, result, name))
             {

@@ -50,6 +50,35 @@ public sealed class ChainAddressTests : IDisposable
         Assert.Equal(LookupOutcome.TemporarilyUnavailable, (await directory.LookUpAsync("bob@example.org", CancellationToken.None)).Outcome);
     }
 
+    [Theory]
+    [InlineData("http", "bob", "HttpAuth:Domains")]
+    [InlineData("http", "jean-pierre", "HttpAuth:Domains")]
+    [InlineData("store", "bob", "Store:Domains")]
+    public async Task Mail_that_may_be_for_a_user_of_a_provider_without_domains_waits(string later, string address, string setting)
+    {
+        var chain = Chain("file", later);
+        chain.Chain[1].Store.Domains = chain.Chain[1].HttpAuth.Domains = [];
+        Assert.StartsWith($"Directory:Chain:1:{setting}: ", Assert.Single(chain.ValidateForIncomingMail("Directory")), StringComparison.Ordinal);
+        await using var directory = UserDirectoryFactory.Create(chain, NullLoggerFactory.Instance, TimeProvider.System);
+        await directory.StartAsync(CancellationToken.None);
+        var found = await directory.LookUpAsync($"{address}@example.org", CancellationToken.None);
+        Assert.Equal(LookupOutcome.TemporarilyUnavailable, found.Outcome);
+        Assert.Contains(setting, found.Detail, StringComparison.Ordinal);
+        Assert.Single((await directory.LookUpAsync("jean+shop@example.org", CancellationToken.None)).Users);
+    }
+
+    [Fact]
+    public async Task A_later_provider_may_list_the_recipients_for_a_service_that_only_takes_logins()
+    {
+        var chain = Chain("file", "http");
+        chain.Chain[1].HttpAuth.Domains = [];
+        chain.Chain.Reverse();
+        Assert.Empty(chain.ValidateForIncomingMail("Directory"));
+        await using var directory = UserDirectoryFactory.Create(chain, NullLoggerFactory.Instance, TimeProvider.System);
+        await directory.StartAsync(CancellationToken.None);
+        Assert.Equal("jean@example.org", Assert.Single((await directory.LookUpAsync("nobody@example.org", CancellationToken.None)).Users).Name);
+    }
+
     [Theory, InlineData("store"), InlineData("oauth"), InlineData("http")]
     public void A_catch_all_that_a_later_provider_hides_is_an_error(string later)
     {
