@@ -41,14 +41,17 @@ public sealed partial class ReadmeTests
         // A reader types more slowly than the route reaches the proxy.
         var steps = Tour("-X PUT").Split('\n');
         await RunAsync(string.Join('\n', steps[..2]));
-        await Eventually.TrueAsync(async () => (await RunAsync(steps[2])).Contains("\"store\":\"store-2\"", StringComparison.Ordinal));
+        await Eventually.TrueAsync(async () => (await PollAsync(steps[2].Split('#')[0])).Contains("\"store\":\"store-2\"", StringComparison.Ordinal));
         await RunAsync(string.Join('\n', steps[3..]));
-        await Eventually.TrueAsync(async () => (await RunAsync(WhereIsBob)).Contains("store-1", StringComparison.Ordinal));
+        await Eventually.TrueAsync(async () => (await PollAsync(WhereIsBob)).Contains("store-1", StringComparison.Ordinal));
 
         Assert.Contains("alice@example.org lives at store-2 now", await RunAsync(Tour("user move")), StringComparison.Ordinal);
         Assert.Contains("store-2", await RunAsync(WhereIsBob.Replace("bob", "alice", StringComparison.Ordinal)), StringComparison.Ordinal);
 
         Task<string> RunAsync(string commands) => shell.RunAsync(Tour("CA=") + commands);
+
+        // The proxy breaks off a request whose route changes. These are curl's codes for an empty, a cut and a reset answer.
+        Task<string> PollAsync(string curl) => RunAsync($"{curl} || case $? in 52|18|56) ;; *) false ;; esac");
     }
 
     private static string Tour(string text) => PageBlock.Containing("tour.md", text).Text;
