@@ -12,8 +12,12 @@ public sealed class RedisRates
 
     internal RedisRates(RedisLink link, RedisNames names) => (_link, _names) = (link, names);
 
-    /// <summary>Counts an event. Returns true if the event is allowed, false if the user has reached the limit, and null if Redis cannot be reached.</summary>
+    /// <summary>Counts an event. Returns the hour in which it counts, 0 if the user has reached the limit, and null if Redis cannot be reached.</summary>
     /// <param name="limit">The maximum number of events within an hour, at least 1.</param>
-    public async ValueTask<bool?> TakeAsync(string what, string user, int limit) =>
-        await _link.AskAsync(RedisScripts.Rate, [_names.Of("rate", what, user)], [limit, HourSeconds]) is { } answer ? (int)answer == 1 : null;
+    public async ValueTask<long?> TakeAsync(string what, string user, int limit) =>
+        await _link.AskAsync(RedisScripts.Rate, [_names.Of("rate", what, user)], [limit, HourSeconds]) is { } answer ? (long)answer : null;
+
+    /// <summary>Subtracts an event, without waiting. If Redis cannot be reached, the event still counts.</summary>
+    /// <param name="hour">What <see cref="TakeAsync"/> has returned.</param>
+    public void GiveBack(string what, string user, long hour) => _link.Tell(RedisScripts.RateBack, [_names.Of("rate", what, user)], [hour]);
 }

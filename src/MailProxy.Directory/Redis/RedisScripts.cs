@@ -46,8 +46,8 @@ internal static class RedisScripts
         """;
 
     /// <summary>
-    /// Counts an event. Returns 1 if the event is allowed, and 0 if the limit for an hour is reached. The hour is a sliding window: at 10:15, three quarters of
-    /// the events from 9:00 to 10:00 still count.
+    /// Counts an event. Returns the hour in which it counts, or 0 if the limit for an hour is reached. The hour is a sliding window: at 10:15, three quarters
+    /// of the events from 9:00 to 10:00 still count.
     /// </summary>
     /// <remarks>KEYS: the count. ARGV: the limit, and the number of seconds in an hour.</remarks>
     public const string Rate = """
@@ -60,7 +60,17 @@ internal static class RedisScripts
         if n + b * (1 - (now % span) / span) + 1 > limit then return 0 end
         redis.call('HSET', KEYS[1], 'hour', hour, 'n', n + 1, 'b', b)
         redis.call('EXPIRE', KEYS[1], 2 * span)
-        return 1
+        return hour
+        """;
+
+    /// <summary>Undoes <see cref="Rate"/>, unless the event is too old to count.</summary>
+    /// <remarks>KEYS: the count. ARGV: the hour that <see cref="Rate"/> has returned.</remarks>
+    public const string RateBack = """
+        local f = redis.call('HMGET', KEYS[1], 'hour', 'n', 'b')
+        local age = tonumber(f[1] or '0') - tonumber(ARGV[1])
+        if age == 0 and tonumber(f[2]) > 0 then redis.call('HINCRBY', KEYS[1], 'n', -1) end
+        if age == 1 and tonumber(f[3]) > 0 then redis.call('HINCRBY', KEYS[1], 'b', -1) end
+        return 0
         """;
 
     /// <summary>Records that a user has signed out.</summary>

@@ -39,6 +39,7 @@ internal sealed class LoginSession(
             }
             else if (isForRelay)
             {
+                login.Admission?.Succeeded();
                 attempt.Dispose();
                 session.Enter(SessionPhase.Answering);
                 services.RefusedLogins.Settle(session, attempt.AuthenticationId, client);
@@ -60,6 +61,7 @@ internal sealed class LoginSession(
             attempt.Dispose();
             if (step.Result == LoginResult.LoggedIn)
             {
+                login.Admission?.Succeeded();
                 login.Unchecked?.Accepted();
                 session.Enter(SessionPhase.Answering);
                 services.RefusedLogins.Settle(session, attempt.AuthenticationId, client);
@@ -71,6 +73,8 @@ internal sealed class LoginSession(
                 return;
             }
 
+            // Before the refusal, because the client may try again at once.
+            login.Admission?.GiveBack();
             RecordFailure(attempt, step.Failure!, login.MayLogName);
             session.Enter(SessionPhase.Answering);
             if (!await RefuseAsync(step.Failure!))

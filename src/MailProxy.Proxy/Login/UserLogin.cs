@@ -47,6 +47,9 @@ internal sealed class UserLogin(
 
     public UncheckedPassword? Unchecked { get; private set; }
 
+    /// <summary>Null before the authentication, and if users have no limits.</summary>
+    public SessionAdmission? Admission { get; private set; }
+
     /// <summary>For a failed login: false if the name that the client has sent may be a password.</summary>
     public bool MayLogName => attempt.Mechanism is "GSSAPI" or "EXTERNAL" || services.Directory.MayLog(attempt.AuthenticationId, _answer);
 
@@ -94,7 +97,8 @@ internal sealed class UserLogin(
 
         _user = result.User!;
         DirectoryLogin.Accept(result, attempt, session);
-        if (SessionAdmission.IsNeeded(services) && await SessionAdmission.CountAsync(session, services) is { } tooMany)
+        Admission = SessionAdmission.IsNeeded(services) ? new(session, services) : null;
+        if (Admission is not null && await Admission.CountAsync() is { } tooMany)
         {
             CloseKeptConnection();
             return tooMany;
@@ -402,6 +406,7 @@ internal sealed class UserLogin(
         CloseKeptConnection();
         EndStoreLogin();
         Unchecked?.Dispose();
+        Admission?.GiveBack();
     }
 
     private LoginStep RegisterKeptConnection()

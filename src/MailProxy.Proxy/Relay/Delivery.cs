@@ -38,6 +38,9 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
 
     public DeliveryOutcome Outcome { get; private set; }
 
+    /// <summary>True unless it is certain that the server has not taken the message.</summary>
+    public bool MayBeTaken => Outcome is DeliveryOutcome.Stored or DeliveryOutcome.Unknown || (Verdict is null && Transaction is { Writer.MayHaveEnd: true });
+
     /// <summary>For the log: the words with which the store refused the recipient or the message, or null if it refused neither.</summary>
     public string? RefusalText { get; private set; }
 

@@ -34,6 +34,11 @@ internal sealed class PipelinedRecipients(RelayClient client, EnvelopeParser par
                 replies[i] = refused;
             }
 
+            if (!replies[i].IsPositive)
+            {
+                rules?.Refused(group[i]);
+            }
+
             transaction.Trail.Asked(transaction, group[i], replies[i]);
         }
 

@@ -367,6 +367,7 @@ internal sealed class RelayDialogue(
 
     private async ValueTask ResetAsync()
     {
+        _rules?.Settle(_transaction);
         _client.Pace.End();
         _message?.Dispose();
         _message = null;

@@ -387,6 +387,7 @@ internal sealed class RelayMessage : IDisposable
 
     private string Answer(MessageVerdict verdict)
     {
+        _transaction.IsAcknowledged = verdict.Answer.IsPositive;
         RelayLog.Answered(_services, _session, _transaction, verdict, _checks.Size);
         _transaction.Trail.Answered(_transaction, verdict, _policy.IsLmtp, _checks.MessageId);
         return verdict.ToLines(_policy.IsLmtp);

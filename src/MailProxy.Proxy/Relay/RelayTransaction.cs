@@ -26,6 +26,9 @@ internal sealed class RelayTransaction(
     /// <summary>True when the fate of the accepted recipients has been told.</summary>
     public bool IsTold { get; set; }
 
+    /// <summary>True if the answer to the message is 250.</summary>
+    public bool IsAcknowledged { get; set; }
+
     /// <summary>The transactions with stores and smarthosts. Transactions without a recipient are left out.</summary>
     public IReadOnlyList<StoreTransaction> Stores => _stores.WithRecipients;
 

@@ -19,13 +19,16 @@ public sealed class SubmissionOptions
     [Range(0, 100_000)]
     public int Recipients { get; set; }
 
-    /// <summary>Maximum number of messages that one user may send per hour. Requires that Mode is set to relay. 0: no limit.</summary>
+    /// <summary>
+    /// Maximum number of messages that one user may send per hour. Refused and deferred ones do not count. Requires that Mode is set to relay. 0: no limit.
+    /// </summary>
     /// <remarks>By default a user's messages are not limited, because only the operator knows how much users send. Gmail allows 2,000 messages a day.</remarks>
     [Range(0, 1_000_000)]
     public int MessagesPerHour { get; set; }
 
     /// <summary>
-    /// Maximum number of recipients to whom one user may send per hour, including refused recipients. Requires that Mode is set to relay. 0: no limit.
+    /// Maximum number of recipients to whom one user may send per hour. Refused and deferred ones do not count. Requires that Mode is set to relay.
+    /// 0: no limit.
     /// </summary>
     /// <remarks>For comparison: Exchange Online allows 10,000 recipients a day.</remarks>
     [Range(0, 1_000_000)]

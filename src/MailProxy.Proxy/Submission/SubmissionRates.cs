@@ -23,36 +23,53 @@ internal sealed class SubmissionRates(ISharedRates? shared, TimeProvider time)
     }
 
     /// <summary>
-    /// Counts one event. Returns false, and does not count the event, if the limit is reached. With a limit of 0, nothing is limited or counted.
+    /// Counts an attempt before it begins, so that parallel attempts cannot pass the limit. Returns null, and counts nothing, if the limit is reached.
+    /// With a limit of 0, nothing is limited or counted.
     /// </summary>
-    public async ValueTask<bool> TakeAsync(SubmissionCount what, string user, int limit)
+    public async ValueTask<RateCharge?> TakeAsync(SubmissionCount what, string user, int limit)
     {
         if (limit == 0)
         {
-            return true;
+            return default(RateCharge);
         }
 
         if (!TryTake(what, user, limit, out var hour))
         {
-            return false;
+            return null;
         }
 
-        if (shared is null || await shared.TakeAsync(what, user, limit) is not false)
+        var charge = new RateCharge(what, user, hour, SharedHour: null);
+        var sharedHour = shared is null ? null : await shared.TakeAsync(what, user, limit);
+        if (sharedHour == 0)
         {
-            return true;
+            GiveBack(charge);
+            return null;
+        }
+
+        return charge with { SharedHour = sharedHour };
+    }
+
+    /// <summary>Subtracts an attempt that has failed. Call this at most once for a charge.</summary>
+    public void GiveBack(RateCharge charge)
+    {
+        if (charge.User is not { } user)
+        {
+            return;
+        }
+
+        // The shared counter comes first. Otherwise this node could allow an attempt that the shared counter still refuses.
+        if (charge.SharedHour is { } sharedHour)
+        {
+            shared!.GiveBack(charge.What, user, sharedHour);
         }
 
         lock (_gate)
         {
-            if (_counts.TryGetValue((what, user), out var count))
+            if (_counts.TryGetValue((charge.What, user), out var count))
             {
-                // The shared counter has refused the event, so subtract the event from this node's count. A new hour may have begun since the event was
-                // counted, so Back is told the original hour.
-                _counts[(what, user)] = count.Back(hour);
+                _counts[(charge.What, user)] = count.Back(charge.Hour);
             }
         }
-
-        return false;
     }
 
     private bool TryTake(SubmissionCount what, string user, int limit, out long hour)
@@ -92,3 +109,8 @@ internal sealed class SubmissionRates(ISharedRates? shared, TimeProvider time)
         }
     }
 }
+
+/// <summary>One attempt that <see cref="SubmissionRates"/> has counted.</summary>
+/// <param name="User">Null if nothing was counted.</param>
+/// <param name="SharedHour">Null unless the shared counter is known to have counted the attempt.</param>
+internal readonly record struct RateCharge(SubmissionCount What, string? User, long Hour, long? SharedHour);

@@ -8,6 +8,10 @@ internal sealed class SubmissionRules(DirectoryUser user, SessionContext session
 {
     private readonly SubmissionOptions _options = services.Settings.Submission;
 
+    // What the open transaction has taken of the user's allowances.
+    private readonly List<(Recipient Recipient, RateCharge Charge)> _recipients = [];
+    private RateCharge _message;
+
     /// <summary>The most recipients of one message.</summary>
     public int MaxRecipients => _options.Recipients > 0 ? _options.Recipients : int.MaxValue;
 
@@ -15,7 +19,16 @@ internal sealed class SubmissionRules(DirectoryUser user, SessionContext session
     public async ValueTask<RelayReply?> JudgeSenderAsync(string sender)
     {
         var failure = await MayUseAsync(MailboxText.Plain(sender));
-        if (failure is null && !await services.Rates.TakeAsync(SubmissionCount.Messages, user.Name, _options.MessagesPerHour))
+        if (failure is not null)
+        {
+            return await RefuseAsync(failure);
+        }
+
+        if (await services.Rates.TakeAsync(SubmissionCount.Messages, user.Name, _options.MessagesPerHour) is { } charge)
+        {
+            _message = charge;
+        }
+        else
         {
             failure = (ProxyFailure.SubmissionLimited,
                 $"{_options.MessagesPerHour} messages within an hour (Submission:{nameof(SubmissionOptions.MessagesPerHour)})");
@@ -35,15 +48,63 @@ internal sealed class SubmissionRules(DirectoryUser user, SessionContext session
         }
 
         // Redis gets these requests on one connection, and so counts them in order.
-        var areAllowed = await Task.WhenAll(
+        var charges = await Task.WhenAll(
             group.Select(_ => services.Rates.TakeAsync(SubmissionCount.Recipients, user.Name, _options.RecipientsPerHour).AsTask()));
         await session.Connection.ReturnHomeAsync();
         for (var i = 0; i < group.Count; i++)
         {
-            if (!areAllowed[i])
+            if (charges[i] is { } charge)
+            {
+                _recipients.Add((group[i], charge));
+            }
+            else
             {
                 var detail = $"{_options.RecipientsPerHour} recipients within an hour (Submission:{nameof(SubmissionOptions.RecipientsPerHour)})";
                 group[i].Refuse((await RefuseAsync((ProxyFailure.SubmissionLimited, detail)))!);
+            }
+        }
+    }
+
+    /// <summary>Gives back what a recipient has taken that is refused at RCPT.</summary>
+    public void Refused(Recipient recipient)
+    {
+        var index = _recipients.FindLastIndex(entry => entry.Recipient == recipient);
+        if (index >= 0)
+        {
+            services.Rates.GiveBack(_recipients[index].Charge);
+            _recipients.RemoveAt(index);
+        }
+    }
+
+    /// <summary>Ends a transaction. The message and each recipient still count only if the client has heard 250, or if a server may have taken it.</summary>
+    /// <param name="transaction">Null if none has begun.</param>
+    public void Settle(RelayTransaction? transaction)
+    {
+        if (transaction is not { IsAcknowledged: true })
+        {
+            GiveBackUnsent(transaction?.Recipients ?? []);
+        }
+
+        _message = default;
+        _recipients.Clear();
+    }
+
+    private void GiveBackUnsent(List<Recipient> recipients)
+    {
+        var unsent = recipients.Where(static recipient => !recipient.Deliveries.Exists(static delivery => delivery.MayBeTaken))
+            .Select(static recipient => recipient.Address).ToHashSet(StringComparer.Ordinal);
+        var isNothingSent = unsent.Count == recipients.Count;
+        if (isNothingSent)
+        {
+            services.Rates.GiveBack(_message);
+        }
+
+        // A recipient that a milter has replaced is in no list, and counts if the message has reached anybody.
+        foreach (var (recipient, charge) in _recipients)
+        {
+            if (isNothingSent || unsent.Contains(recipient.Address))
+            {
+                services.Rates.GiveBack(charge);
             }
         }
     }
@@ -100,7 +161,7 @@ public enum SubmissionCount
 {
     Messages,
 
-    /// <summary>The number of RCPT commands, including those with refused recipients.</summary>
+    /// <summary>The number of RCPT commands. A group counts as one.</summary>
     Recipients,
     Logins,
 }

@@ -20,6 +20,9 @@ internal sealed class SharedLimits(RedisCounts counts) : ISharedSessions, IShare
 
     public void Leave(SessionPlace place) => counts.Sessions.Leave(place.Session);
 
-    public ValueTask<bool?> TakeAsync(SubmissionCount what, string user, int limit) =>
-        counts.Rates.TakeAsync(what.ToString().ToLowerInvariant(), user, limit);
+    public ValueTask<long?> TakeAsync(SubmissionCount what, string user, int limit) => counts.Rates.TakeAsync(NameOf(what), user, limit);
+
+    public void GiveBack(SubmissionCount what, string user, long hour) => counts.Rates.GiveBack(NameOf(what), user, hour);
+
+    private static string NameOf(SubmissionCount what) => what.ToString().ToLowerInvariant();
 }

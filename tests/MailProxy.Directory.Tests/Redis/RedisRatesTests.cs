@@ -15,9 +15,27 @@ public sealed class RedisRatesTests
         await using var two = await SharedNode.StartAsync(server);
         var taken = await Task.WhenAll(
             Enumerable.Range(0, 100).Select(number => (number % 2 == 0 ? one : two).Counts.Rates.TakeAsync("messages", "alice@example.org", 10).AsTask()));
-        Assert.Equal((10, 90), (taken.Count(answer => answer == true), taken.Count(answer => answer == false)));
-        Assert.True(await two.Counts.Rates.TakeAsync("recipients", "alice@example.org", 10));
-        Assert.True(await two.Counts.Rates.TakeAsync("messages", "bob@example.org", 10));
+        Assert.Equal((10, 90), (taken.Count(answer => answer > 0), taken.Count(answer => answer == 0)));
+        Assert.True(await two.Counts.Rates.TakeAsync("recipients", "alice@example.org", 10) > 0);
+        Assert.True(await two.Counts.Rates.TakeAsync("messages", "bob@example.org", 10) > 0);
+    }
+
+    [Fact]
+    public async Task Only_what_was_counted_can_be_given_back()
+    {
+        await using var server = await RedisServer.StartNewAsync();
+        await using var one = await SharedNode.StartAsync(server);
+        var rates = one.Counts.Rates;
+        var hour = (await rates.TakeAsync("logins", "alice@example.org", 1))!.Value;
+
+        rates.GiveBack("logins", "alice@example.org", hour - 2);
+        rates.GiveBack("logins", "bob@example.org", hour);
+        Assert.Equal(0, await rates.TakeAsync("logins", "alice@example.org", 1));
+
+        rates.GiveBack("logins", "alice@example.org", hour);
+        rates.GiveBack("logins", "alice@example.org", hour);
+        Assert.True(await rates.TakeAsync("logins", "alice@example.org", 1) > 0);
+        Assert.Equal(0, await rates.TakeAsync("logins", "alice@example.org", 1));
     }
 
     [Fact]

@@ -30,10 +30,10 @@ public sealed class SubmissionRatesTests
     public async Task Messages_and_recipients_are_counted_separately_and_only_if_limited()
     {
         var rates = new SubmissionRates(null, _time);
-        Assert.True(await rates.TakeAsync(SubmissionCount.Messages, Alice, 1));
-        Assert.True(await rates.TakeAsync(SubmissionCount.Recipients, Alice, 1));
-        Assert.False(await rates.TakeAsync(SubmissionCount.Messages, Alice, 1));
-        Assert.True(await rates.TakeAsync(SubmissionCount.Messages, "bob@example.org", 0));
+        Assert.NotNull(await rates.TakeAsync(SubmissionCount.Messages, Alice, 1));
+        Assert.NotNull(await rates.TakeAsync(SubmissionCount.Recipients, Alice, 1));
+        Assert.Null(await rates.TakeAsync(SubmissionCount.Messages, Alice, 1));
+        Assert.NotNull(await rates.TakeAsync(SubmissionCount.Messages, "bob@example.org", 0));
         Assert.Equal(2, rates.Entries);
     }
 
@@ -48,19 +48,19 @@ public sealed class SubmissionRatesTests
     }
 
     [Theory]
-    [InlineData(true, 3)]
+    [InlineData(7L, 3)]
     [InlineData(null, 3)]
-    [InlineData(false, 0)]
-    public async Task The_shared_count_applies_while_it_is_available(bool? answer, int taken)
+    [InlineData(0L, 0)]
+    public async Task The_shared_count_applies_while_it_is_available(long? answer, int taken)
     {
         var rates = new SubmissionRates(new Answering(answer), _time);
         Assert.Equal(taken, await TakenAsync(rates, Alice, 3));
 
         // If the count that all proxies share refuses a message, the message does not count towards this node's own limit.
-        var answers = new Queue<bool?>([false, null]);
+        var answers = new Queue<long?>([0, null]);
         var alone = new SubmissionRates(new Answering(null) { Before = () => Task.FromResult(answers.Dequeue()) }, _time);
-        Assert.False(await alone.TakeAsync(SubmissionCount.Messages, Alice, 1));
-        Assert.True(await alone.TakeAsync(SubmissionCount.Messages, Alice, 1));
+        Assert.Null(await alone.TakeAsync(SubmissionCount.Messages, Alice, 1));
+        Assert.NotNull(await alone.TakeAsync(SubmissionCount.Messages, Alice, 1));
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class SubmissionRatesTests
         SubmissionRates? rates = null;
         var isFirst = true;
         rates = new SubmissionRates(
-            new Answering(true)
+            new Answering(7)
             {
                 Before = async () =>
                 {
@@ -78,19 +78,35 @@ public sealed class SubmissionRatesTests
                     {
                         isFirst = false;
                         _time.Advance(TimeSpan.FromHours(2));
-                        Assert.True(await rates!.TakeAsync(SubmissionCount.Messages, Alice, 2));
-                        return false;
+                        Assert.NotNull(await rates!.TakeAsync(SubmissionCount.Messages, Alice, 2));
+                        return 0;
                     }
 
                     return null;
                 },
             },
             _time);
-        Assert.False(await rates.TakeAsync(SubmissionCount.Messages, Alice, 2));
+        Assert.Null(await rates.TakeAsync(SubmissionCount.Messages, Alice, 2));
 
         // The second message still counts in the current hour, so only one more is allowed.
-        Assert.True(await rates.TakeAsync(SubmissionCount.Messages, Alice, 2));
-        Assert.False(await rates.TakeAsync(SubmissionCount.Messages, Alice, 2));
+        Assert.NotNull(await rates.TakeAsync(SubmissionCount.Messages, Alice, 2));
+        Assert.Null(await rates.TakeAsync(SubmissionCount.Messages, Alice, 2));
+    }
+
+    [Theory]
+    [InlineData(7L)]
+    [InlineData(null)]
+    public async Task A_failed_attempt_is_subtracted_wherever_it_was_counted(long? sharedHour)
+    {
+        var shared = new Answering(sharedHour);
+        var rates = new SubmissionRates(shared, _time);
+        var charge = await rates.TakeAsync(SubmissionCount.Messages, Alice, 2);
+        Assert.Equal(1, await TakenAsync(rates, Alice, 2));
+
+        rates.GiveBack(charge!.Value);
+
+        Assert.Equal(1, await TakenAsync(rates, Alice, 2));
+        Assert.Equal(sharedHour is { } hour ? [hour] : [], shared.GivenBack);
     }
 
     [Theory]
@@ -103,7 +119,7 @@ public sealed class SubmissionRatesTests
     private static async Task<int> TakenAsync(SubmissionRates rates, string user, int limit)
     {
         var taken = 0;
-        while (taken <= limit && await rates.TakeAsync(SubmissionCount.Messages, user, limit))
+        while (taken <= limit && await rates.TakeAsync(SubmissionCount.Messages, user, limit) is not null)
         {
             taken++;
         }
@@ -111,10 +127,14 @@ public sealed class SubmissionRatesTests
         return taken;
     }
 
-    private sealed class Answering(bool? answer) : ISharedRates
+    private sealed class Answering(long? answer) : ISharedRates
     {
-        public Func<Task<bool?>>? Before { get; init; }
+        public Func<Task<long?>>? Before { get; init; }
 
-        public async ValueTask<bool?> TakeAsync(SubmissionCount what, string user, int limit) => (Before is null ? null : await Before()) ?? answer;
+        public List<long> GivenBack { get; } = [];
+
+        public async ValueTask<long?> TakeAsync(SubmissionCount what, string user, int limit) => (Before is null ? null : await Before()) ?? answer;
+
+        public void GiveBack(SubmissionCount what, string user, long hour) => GivenBack.Add(hour);
     }
 }
