@@ -11,6 +11,7 @@ internal sealed class CachingDirectory : DelegatingDirectory
     private readonly DirectoryMetrics _metrics;
     private readonly AnswerCache<VerdictKey, AuthenticationResult> _verdicts;
     private readonly AnswerCache<AddressKey, LookupResult> _addresses;
+    private readonly GroupVariants _variants;
     private readonly RefusedUsers _refused;
     private readonly RequestCoalescer<VerdictKey, AuthenticationResult> _logins = new();
     private readonly RequestCoalescer<AddressKey, LookupResult> _lookups = new();
@@ -30,6 +31,7 @@ internal sealed class CachingDirectory : DelegatingDirectory
         _metrics = new DirectoryMetrics(name);
         _verdicts = new(options, EqualityComparer<VerdictKey>.Default, time);
         _addresses = new(options, EqualityComparer<AddressKey>.Default, time);
+        _variants = new(_addresses, options.Entries);
         _refused = new(options, _hashKey, time);
     }
 
@@ -165,6 +167,7 @@ internal sealed class CachingDirectory : DelegatingDirectory
         if (result.Outcome != LookupOutcome.TemporarilyUnavailable)
         {
             self._addresses.Keep(key, result, result.Outcome == LookupOutcome.Found);
+            self._variants.Kept(key, result);
             if (known != self._forgetting && result.Users.Any(known.IsOvertaken))
             {
                 self._addresses.Remove(key);

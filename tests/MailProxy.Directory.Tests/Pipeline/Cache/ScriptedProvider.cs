@@ -10,6 +10,9 @@ internal sealed class ScriptedProvider : IDirectoryProvider
 
     public AuthenticationOutcome Answer { get; set; } = AuthenticationOutcome.Authenticated;
 
+    /// <summary>The number of users behind each address.</summary>
+    public int Members { get; set; } = 1;
+
     public bool HasAnswered { get; set; }
 
     public LookupOutcome Found { get; set; } = LookupOutcome.Found;
@@ -71,7 +74,9 @@ internal sealed class ScriptedProvider : IDirectoryProvider
     public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken)
     {
         LookedUp++;
-        return ValueTask.FromResult(new LookupResult(Found, Found == LookupOutcome.Found ? [UserOf(address.ToLowerInvariant())] : [], "scripted"));
+        var users = Enumerable.Repeat(UserOf(address.ToLowerInvariant()), Found == LookupOutcome.Found ? Members : 0);
+        var match = address.Contains('+', StringComparison.Ordinal) ? AddressMatch.WithoutDetail : AddressMatch.Whole;
+        return ValueTask.FromResult(new LookupResult(Found, [.. users], "scripted").FoundBy(match));
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
