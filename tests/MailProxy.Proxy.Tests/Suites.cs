@@ -100,6 +100,10 @@ public sealed class MemoryRelayFaultMatrixTests() : RelayFaultMatrixSuite(RigTra
 [Trait(Tier.Name, Tier.Slow)]
 public sealed class LinuxRelayFaultMatrixTests() : RelayFaultMatrixSuite(RigTransport.Linux);
 
+public sealed class MemoryMailboxLimitTests() : MailboxLimitSuite(RigTransport.Memory);
+
+public sealed class LinuxMailboxLimitTests() : MailboxLimitSuite(RigTransport.Linux);
+
 public sealed class MemoryPipelinedRecipientsTests() : PipelinedRecipientsSuite(RigTransport.Memory);
 
 public sealed class PortablePipelinedRecipientsTests() : PipelinedRecipientsSuite(RigTransport.Portable);

@@ -1,11 +1,12 @@
 namespace MailProxy.Proxy.Milter;
 
 /// <summary>The sender and recipients of a message, with the changes that milters have made. Invalid addresses from milters are ignored.</summary>
-internal sealed class EditedEnvelope(RelayEnvelope envelope, IEnumerable<string> recipients, string hostName)
+internal sealed class EditedEnvelope(RelayEnvelope envelope, IReadOnlyList<string> recipients, string hostName)
 {
     private readonly EnvelopeParser _parser = new(long.MaxValue, new RelayOptions { OfferDsn = true }, isSubmission: false, hostName);
 
     private readonly List<string> _recipients = [.. recipients];
+    private readonly HashSet<string> _present = new(recipients, StringComparer.OrdinalIgnoreCase);
     private readonly HashSet<string> _added = new(StringComparer.OrdinalIgnoreCase);
 
     public RelayEnvelope Envelope { get; private set; } = envelope;
@@ -26,7 +27,7 @@ internal sealed class EditedEnvelope(RelayEnvelope envelope, IEnumerable<string>
                 break;
             case MilterVerb.AddRecipient or MilterVerb.AddRecipientWithParameters
                 when _parser.ParseRecipient(Argument("TO", change.Text)) is { Recipient.Address: { } address }:
-                if (_recipients.Contains(address, StringComparer.OrdinalIgnoreCase))
+                if (!_present.Add(address))
                 {
                     return;
                 }
@@ -35,11 +36,12 @@ internal sealed class EditedEnvelope(RelayEnvelope envelope, IEnumerable<string>
                 _added.Add(address);
                 break;
             case MilterVerb.DeleteRecipient when _parser.ParseRecipient(Argument("TO", change.Text)) is { Recipient.Address: { } address }:
-                if (_recipients.RemoveAll(recipient => recipient.Equals(address, StringComparison.OrdinalIgnoreCase)) == 0)
+                if (!_present.Remove(address))
                 {
                     return;
                 }
 
+                _recipients.RemoveAll(recipient => recipient.Equals(address, StringComparison.OrdinalIgnoreCase));
                 break;
             default:
                 return;

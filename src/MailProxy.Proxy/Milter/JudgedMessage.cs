@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace MailProxy.Proxy.Milter;
 
 /// <summary>
@@ -10,6 +12,9 @@ internal sealed class JudgedMessage
     // programs that read it.
     private const int MostHeader = 1024 * 1024;
 
+    // Each field costs memory, and a round trip to each milter. A header of the maximum length could have 350,000.
+    private const int MostHeaderLines = 20_000;
+
     // The size of the first read from the message, in bytes. Nearly every header fits into this size.
     private const int FirstRead = 16 * 1024;
 
@@ -18,6 +23,9 @@ internal sealed class JudgedMessage
     private JudgedMessage(EditedHeader header, MessageSpool body, long bodyStart) => (Header, Body, BodyStart) = (header, body, bodyStart);
 
     public EditedHeader Header { get; }
+
+    /// <summary>The memory that the header has taken before any change.</summary>
+    public int HeaderBytes { get; private init; }
 
     public MessageSpool Body { get; private set; }
 
@@ -52,7 +60,13 @@ internal sealed class JudgedMessage
         }
 
         var end = body < 0 ? length : body;
-        return new(new EditedHeader(HeaderFieldReader.Read(octets.AsMemory(0, end))), spool, end);
+        if (octets.AsSpan(0, end).Count("\r\n"u8) > MostHeaderLines)
+        {
+            return null;
+        }
+
+        var fields = HeaderFieldReader.Read(octets.AsMemory(0, end));
+        return new(new EditedHeader(fields), spool, end) { HeaderBytes = octets.Length + (fields.Capacity * Unsafe.SizeOf<HeaderField>()) };
     }
 
     public void Replace(MessageSpool body) => (Body, BodyStart, _isReplaced) = (body, 0, true);

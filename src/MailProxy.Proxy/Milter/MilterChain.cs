@@ -10,6 +10,9 @@ internal sealed class MilterChain : IAsyncDisposable
     // Bounds the milters' work for a sender that pauses after each recipient. RFC 5321 4.5.3.1.8 asks for 100 recipients.
     private const int MostRepeated = 100;
 
+    // An entry of a list with its object, but without its texts.
+    private const int EntryBytes = 48;
+
     private static readonly RelayReply NoAnswer = new(451, "4.7.1 A filter of this server does not answer, please try again later.") { IsOfMilter = true };
     private static readonly RelayReply ChangedItsMind = new(451, "4.7.1 A filter of this server asks to try again later.") { IsOfMilter = true };
 
@@ -24,6 +27,7 @@ internal sealed class MilterChain : IAsyncDisposable
     private MilterFacts _facts;
     private RelayEnvelope? _envelope;
     private bool _hasPaused;
+    private long _messageBytes;
 
     // True when a milter wants to discard the message. The client then gets the reply 250, and no store gets the message.
     private bool _isDiscarded;
@@ -44,6 +48,9 @@ internal sealed class MilterChain : IAsyncDisposable
     public bool HasRefusedRecipients { get; private set; }
 
     public bool IsConnected => _milters.Count > 0;
+
+    /// <summary>An estimate of the heap that the judged recipients, the message's header and the changes take, without the spools.</summary>
+    public long HeldBytes => ((long)EntryBytes * _recipients.Count) + _messageBytes;
 
     public static MilterChain? For(SessionContext session, RelayServices services, RelayPolicy policy, string helo)
     {
@@ -269,6 +276,7 @@ internal sealed class MilterChain : IAsyncDisposable
             return new(new(552, "5.3.4 The header of this message is too long."), null);
         }
 
+        _messageBytes = message.HeaderBytes;
         using var budget = new MilterBudget(_services.Settings.Milter.MessageTimeout, _services.Time);
         if (_hasPaused)
         {
@@ -316,6 +324,7 @@ internal sealed class MilterChain : IAsyncDisposable
         {
             message.Header.Apply(change, milter.HasLeadingSpace);
             envelope.Apply(change);
+            _messageBytes += EntryBytes + change.Text.Length + change.More.Length;
         }
 
         if (edit.Body is not null)

@@ -31,7 +31,7 @@ internal sealed class MilteredMessage(MilterChain chain, RelayTransaction transa
             return _notSpooled;
         }
 
-        var envelope = new EditedEnvelope(transaction.Envelope, transaction.Recipients.Select(recipient => recipient.Address), services.Settings.HostName);
+        var envelope = new EditedEnvelope(transaction.Envelope, transaction.Recipients.ConvertAll(recipient => recipient.Address), services.Settings.HostName);
         var judged = await chain.JudgeAsync(envelope);
         if (judged.Message is not { } message || envelope.Recipients.Count == 0)
         {
@@ -123,6 +123,6 @@ internal sealed class MilteredMessage(MilterChain chain, RelayTransaction transa
             MilterLog.NotAdded(services.Logger, session.Listener.Name, session.Id, recipient.Address, $"{reply.Code} {reply.Text}");
         }
 
-        return transaction.BeginMessage();
+        return await transaction.BeginMessageAsync();
     }
 }

@@ -57,7 +57,7 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     public bool IsAccepted => Recipients.Count > 0;
 
     /// <summary>The accepted recipients that lead to this mailbox.</summary>
-    public List<Recipient> Recipients { get; } = [];
+    public List<Recipient> Recipients { get; } = new(capacity: 1);
 
     /// <summary>
     /// The name of the mailbox's group (see <see cref="PartialDeliveries.GroupOf"/>). Groups prevent duplicates. If a message reaches only some recipients, the
@@ -67,8 +67,14 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     /// </summary>
     public string Group { get; init; } = "";
 
+    /// <summary>Numbers the transactions at a server that gets more mailboxes than one transaction may name (<see cref="MessageDeliveries"/>).</summary>
+    public int Batch { get; init; }
+
+    /// <summary>The last user and route that have led to this mailbox. Recipients share these objects, to save memory.</summary>
+    public (DirectoryUser User, RouteDecision Route)? Owner { get; set; }
+
     /// <summary>Deliveries with the same key share a transaction with the store.</summary>
-    public string TransactionKey => Group.Length == 0 && _part == 0 ? Node.Key : $"{Node.Key} {Group} {_part}";
+    public string TransactionKey => Group.Length == 0 && Batch == 0 && _part == 0 ? Node.Key : $"{Node.Key} {Group} {Batch} {_part}";
 
     /// <summary>Forgets the store's answer to RCPT.</summary>
     /// <param name="part">Numbers the transactions at a store that does not take all recipients in one.</param>

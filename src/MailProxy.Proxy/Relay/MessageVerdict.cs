@@ -6,6 +6,9 @@ namespace MailProxy.Proxy.Relay;
 /// </summary>
 internal sealed class MessageVerdict
 {
+    // The message's line in the log quotes this many refusals of a group. Each member's own line has its refusal.
+    private const int MostRefusals = 3;
+
     private MessageVerdict(IReadOnlyList<Recipient> recipients, List<RelayReply> replies, RelayReply answer) =>
         (Recipients, Replies, Answer) = (recipients, replies, answer);
 
@@ -40,10 +43,12 @@ internal sealed class MessageVerdict
 
     public static RelayReply Accepted(string id) => new(250, $"2.0.0 OK, message {id}");
 
-    public string ToLines(bool isLmtp) =>
-        isLmtp
-            ? string.Concat(Replies.Zip(Recipients, static (reply, recipient) => reply.IsPositive ? $"250 2.1.5 <{recipient.Address}> OK\r\n" : reply.Line))
-            : Answer.Line;
+    /// <param name="named">The recipient of each accepted RCPT. One that was named twice gets two replies (RFC 2033 4.2).</param>
+    public string ToLmtpLines(List<Recipient> named)
+    {
+        var replies = Recipients.Zip(Replies).ToDictionary();
+        return string.Concat(named.Select(recipient => replies[recipient].IsPositive ? $"250 2.1.5 <{recipient.Address}> OK\r\n" : replies[recipient].Line));
+    }
 
     /// <summary>Returns the text for the log. It names each recipient's store and that store's reply. Then it lists the broken connections.</summary>
     public string ToReport(IReadOnlyList<StoreTransaction> stores)
@@ -54,8 +59,9 @@ internal sealed class MessageVerdict
             var deliveries = Recipients[i].Deliveries;
             var names = deliveries is [var only] ? only.Node.Id : string.Join('+', deliveries.Select(static delivery => delivery.Node.Id).Distinct());
             text.Append(CultureInfo.InvariantCulture, $"{(i == 0 ? "" : ", ")}<{Recipients[i].Address}> {names} {Replies[i].Code}");
-            var refusals = deliveries.Where(static delivery => delivery.RefusalText is not null).Select(static delivery => $" ({delivery.RefusalText})");
-            text.Append(Replies[i].IsPositive ? "" : string.Concat(refusals));
+            var refusals = Replies[i].IsPositive ? [] : deliveries.FindAll(static delivery => delivery.RefusalText is not null);
+            text.AppendJoin("", refusals.Take(MostRefusals).Select(static delivery => $" ({delivery.RefusalText})"));
+            text.Append(refusals.Count > MostRefusals ? $" (and {refusals.Count - MostRefusals} more)" : "");
         }
 
         foreach (var store in stores)

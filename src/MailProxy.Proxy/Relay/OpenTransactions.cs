@@ -14,6 +14,8 @@ internal sealed class OpenTransactions(RelayEnvelope envelope, SessionContext se
 
     public bool IsEmpty => _transactions.Count == 0;
 
+    public int Count => _transactions.Count;
+
     /// <summary>Replaces the deadline for all further steps.</summary>
     public void Use(SessionDeadline clock) => deadline = clock;
 
@@ -27,15 +29,11 @@ internal sealed class OpenTransactions(RelayEnvelope envelope, SessionContext se
     {
         Dictionary<string, FailureReport>? failed = null;
         List<Delivery>? missing = null;
-        foreach (var delivery in deliveries)
+        foreach (var delivery in deliveries.Count > 1 ? deliveries.DistinctBy(static delivery => delivery.TransactionKey) : deliveries)
         {
             if (!_transactions.TryGetValue(delivery.TransactionKey, out var present))
             {
-                missing ??= [];
-                if (!missing.Exists(other => other.TransactionKey == delivery.TransactionKey))
-                {
-                    missing.Add(delivery);
-                }
+                (missing ??= []).Add(delivery);
             }
             else if (present.Fault is not null)
             {

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
@@ -15,8 +17,8 @@ internal sealed class PartialDeliveries(TimeProvider time)
 
     private readonly Lock _gate = new();
 
-    // An entry with an empty digest means that the sender must send to this recipient separately.
-    private readonly Dictionary<(string Sender, string Mailbox), List<Entry>> _entries = [];
+    // An entry with an empty digest and no address means that the sender must send to this mailbox separately.
+    private readonly Dictionary<(string Sender, AddressedCopy Copy), List<Entry>> _entries = [];
     private volatile int _count;
     private DateTimeOffset _sweptAt;
 
@@ -40,7 +42,7 @@ internal sealed class PartialDeliveries(TimeProvider time)
         {
             foreach (var copy in copies)
             {
-                if (Of(sender, copy.Mailbox).Find(entry => entry.Is(wanted, copy)) is not { } found)
+                if (Of(sender, copy).Find(entry => entry.Digest == wanted) is not { } found)
                 {
                     return null;
                 }
@@ -74,7 +76,7 @@ internal sealed class PartialDeliveries(TimeProvider time)
     public void Join(string sender, IEnumerable<string> mailboxes) => Remove(sender, "", WithoutAddress(mailboxes));
 
     /// <summary>True when the sender must send to this mailbox in separate transactions.</summary>
-    public bool IsSeparate(string sender, string mailbox) => Of(sender, mailbox).Exists(static entry => entry.Digest.Length == 0);
+    public bool IsSeparate(string sender, string mailbox) => Of(sender, new(mailbox, "")).Count > 0;
 
     /// <summary>
     /// Returns the name of the mailbox's group. Two mailboxes are in the same group if they already have the same messages from this sender. The name is empty
@@ -88,14 +90,15 @@ internal sealed class PartialDeliveries(TimeProvider time)
             return "";
         }
 
-        var digests = Of(sender, mailbox).Where(entry => entry.Address == address).Select(static entry => entry.Digest);
-        return string.Join(' ', digests.Order(StringComparer.Ordinal));
+        // The name is a hash, so that it stays short however many messages are remembered.
+        var digests = string.Concat(Of(sender, new(mailbox, address)).Select(static entry => entry.Digest).Order(StringComparer.Ordinal));
+        return digests.Length == 0 ? "" : Convert.ToHexString(SHA256.HashData(Encoding.ASCII.GetBytes(digests)));
     }
 
     private static IEnumerable<AddressedCopy> WithoutAddress(IEnumerable<string> mailboxes) =>
         mailboxes.Select(static mailbox => new AddressedCopy(mailbox, ""));
 
-    private List<Entry> Of(string sender, string mailbox)
+    private List<Entry> Of(string sender, AddressedCopy copy)
     {
         if (IsEmpty)
         {
@@ -104,7 +107,7 @@ internal sealed class PartialDeliveries(TimeProvider time)
 
         lock (_gate)
         {
-            return _entries.TryGetValue((sender, mailbox), out var entries) ? entries.FindAll(IsFresh) : [];
+            return _entries.TryGetValue((sender, copy), out var entries) ? entries.FindAll(IsFresh) : [];
         }
     }
 
@@ -116,17 +119,17 @@ internal sealed class PartialDeliveries(TimeProvider time)
             Sweep(now);
             foreach (var copy in copies)
             {
-                if (!_entries.TryGetValue((sender, copy.Mailbox), out var entries))
+                if (!_entries.TryGetValue((sender, copy), out var entries))
                 {
                     entries = [];
                 }
 
-                _count -= entries.RemoveAll(entry => entry.Is(digest, copy));
+                _count -= entries.RemoveAll(entry => entry.Digest == digest);
                 if (_count < MostEntries)
                 {
-                    entries.Add(new(digest, copy.Address, at));
+                    entries.Add(new(digest, at));
                     _count++;
-                    _entries[(sender, copy.Mailbox)] = entries;
+                    _entries[(sender, copy)] = entries;
                 }
             }
         }
@@ -143,12 +146,12 @@ internal sealed class PartialDeliveries(TimeProvider time)
         {
             foreach (var copy in copies)
             {
-                if (_entries.TryGetValue((sender, copy.Mailbox), out var entries))
+                if (_entries.TryGetValue((sender, copy), out var entries))
                 {
-                    _count -= entries.RemoveAll(entry => entry.Is(digest, copy));
+                    _count -= entries.RemoveAll(entry => entry.Digest == digest);
                     if (entries.Count == 0)
                     {
-                        _entries.Remove((sender, copy.Mailbox));
+                        _entries.Remove((sender, copy));
                     }
                 }
             }
@@ -176,10 +179,7 @@ internal sealed class PartialDeliveries(TimeProvider time)
         }
     }
 
-    private sealed record Entry(string Digest, string Address, DateTimeOffset At)
-    {
-        public bool Is(string digest, AddressedCopy copy) => Digest == digest && Address == copy.Address;
-    }
+    private sealed record Entry(string Digest, DateTimeOffset At);
 }
 
 /// <param name="Mailbox">The mailbox, as the proxy names it to the store in RCPT.</param>

@@ -12,7 +12,7 @@ internal sealed class PipelinedRecipients(RelayClient client, EnvelopeParser par
     {
         // A group has at most as many recipients as the limits still allow, because a refused one leaves its place to a later one.
         var limit = Math.Min(limits.Recipients, rules?.MaxRecipients ?? int.MaxValue);
-        var most = rules is null && milters is null ? MaxGroup : Math.Min(MaxGroup, limit - transaction.Recipients.Count);
+        var most = rules is null && milters is null ? MaxGroup : Math.Min(MaxGroup, limit - transaction.Named.Count);
         List<Recipient> group = [first];
         while (group.Count < most && TryReadNext(out var next))
         {
@@ -21,16 +21,18 @@ internal sealed class PipelinedRecipients(RelayClient client, EnvelopeParser par
 
         if (rules is not null)
         {
-            await rules.JudgeRecipientsAsync(group, transaction.Recipients.Count);
+            await rules.JudgeRecipientsAsync(group, transaction.Named.Count);
         }
 
         var replies = await transaction.AddAsync(group);
         for (var i = 0; i < replies.Length; i++)
         {
+            var recipient = group[i].First ?? group[i];
+
             // A milter answers one command at a time.
-            if (replies[i].IsPositive && milters is not null && await milters.RecipientAsync(group[i].Address) is { } refused)
+            if (replies[i].IsPositive && milters is not null && await milters.RecipientAsync(recipient.Address) is { } refused)
             {
-                transaction.Recipients.Remove(group[i]);
+                transaction.Withdraw(recipient);
                 replies[i] = refused;
             }
 
@@ -39,7 +41,12 @@ internal sealed class PipelinedRecipients(RelayClient client, EnvelopeParser par
                 rules?.Refused(group[i]);
             }
 
-            transaction.Trail.Asked(transaction, group[i], replies[i]);
+            await transaction.Trail.AskedAsync(transaction, recipient, replies[i]);
+        }
+
+        foreach (var recipient in group.Where(static recipient => recipient.State == RecipientState.Refused))
+        {
+            recipient.Release();
         }
 
         return replies;

@@ -4,6 +4,8 @@ namespace MailProxy.Proxy.Relay;
 /// <param name="address">The recipient's address without angle brackets, as the client gave it.</param>
 internal sealed class Recipient(string address)
 {
+    private static readonly LookupResult JustFound = new(LookupOutcome.Found, []);
+
     public string Address => address;
 
     /// <summary>The value of the RCPT parameter NOTIFY (RFC 3461 4.1), already validated. Null if the client did not send the parameter.</summary>
@@ -14,7 +16,11 @@ internal sealed class Recipient(string address)
 
     public RecipientState State { get; private set; }
 
+    /// <summary>The directory's answer. It loses its members in <see cref="Accept"/>, because <see cref="Users"/> has them.</summary>
     public LookupResult? Found { get; set; }
+
+    /// <summary>The earlier recipient with the same address, or null. Only that one is expanded, and its answers hold for this one too.</summary>
+    public Recipient? First { get; set; }
 
     /// <summary>True if the directory has this address, or has had it.</summary>
     public bool IsKnown { get; set; }
@@ -50,7 +56,24 @@ internal sealed class Recipient(string address)
     {
         State = RecipientState.Accepted;
         Deliveries.ForEach(delivery => delivery.Recipients.Add(this));
+        DropMembers();
     }
+
+    /// <summary>Frees the members of a refused recipient, to which a delivery of another recipient may still refer.</summary>
+    public void Release()
+    {
+        Deliveries.Clear();
+        Users.Clear();
+        (Deliveries.Capacity, Users.Capacity) = (0, 0);
+        DropMembers();
+    }
+
+    private void DropMembers() => Found = Found switch
+    {
+        null => null,
+        { Outcome: LookupOutcome.Found, Link: 0 } => JustFound,
+        var found => new(found.Outcome, []) { Link = found.Link },
+    };
 }
 
 internal enum RecipientState

@@ -3,28 +3,9 @@ namespace MailProxy.Proxy.Relay;
 /// <summary>Asks the directory which users a recipient's address leads to.</summary>
 internal static class RecipientLookup
 {
-    /// <summary>Looks up all recipients at the same time, and sets <see cref="Recipient.Found"/>. Recipients that are already refused are skipped.</summary>
-    public static async ValueTask LookUpAsync(
-        IReadOnlyList<Recipient> recipients, IPEndPoint? client, RelayServices services, CancellationToken cancellationToken)
+    /// <summary>Sets <see cref="Recipient.Found"/>. Several recipients may be looked up at the same time.</summary>
+    public static async ValueTask LookUpAsync(Recipient recipient, RelayServices services, CancellationToken cancellationToken)
     {
-        LookupOrigin.Client = client?.Address;
-        if (recipients is [var only])
-        {
-            await LookUpAsync(only, services, cancellationToken);
-        }
-        else
-        {
-            await Task.WhenAll(recipients.Select(recipient => LookUpAsync(recipient, services, cancellationToken).AsTask()));
-        }
-    }
-
-    private static async ValueTask LookUpAsync(Recipient recipient, RelayServices services, CancellationToken cancellationToken)
-    {
-        if (recipient.State != RecipientState.Undecided)
-        {
-            return;
-        }
-
         var found = recipient.Found = await LookUpAsync(recipient.Address, services, cancellationToken);
         var address = MailboxText.Plain(recipient.Address);
         if (found.Outcome == LookupOutcome.Found)

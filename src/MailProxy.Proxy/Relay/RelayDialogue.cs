@@ -11,6 +11,8 @@ internal sealed class RelayDialogue(
     private readonly EnvelopeParser _parser = new(settings.Limits.MessageSize, services.Settings.Relay, submitter is not null, settings.HostName);
     private readonly RelayClient _client = new(wire, session, settings, services);
     private readonly SubmissionRules? _rules = submitter is null ? null : new(submitter, session, services, settings.Deadline);
+    private readonly MailboxLimit _mailboxes = new(settings.Limits);
+    private readonly ReactorTurns _turns = new(session.Connection);
     private PipelinedRecipients? _recipients;
     private string _helo = helo;
     private RelayTransaction? _transaction;
@@ -62,6 +64,7 @@ internal sealed class RelayDialogue(
             {
                 // The count of junk commands (Limits:JunkCommands) is reset after each message, so that clients can send some NOOPs between messages.
                 (_commands, _idleSince) = (0, services.Time.GetTimestamp());
+                _mailboxes.EndMessage();
                 await ResetAsync();
             }
         }
@@ -217,13 +220,13 @@ internal sealed class RelayDialogue(
         }
 
         envelope = envelope with { Attempt = string.Create(CultureInfo.InvariantCulture, $"{session.Id}.{++_messages}") };
-        _transaction = new RelayTransaction(envelope, session, services, _policy, settings.Deadline, _helo);
+        _transaction = new RelayTransaction(envelope, session, services, _policy, settings.Deadline, _helo, _mailboxes, _turns) { Milters = _milters };
         _client.Pace.Begin(_transaction, _milters);
         return "250 2.1.0 OK\r\n";
     }
 
     private string RefuseSender(string sender, RelayReply reply) =>
-        new MailTrail(session, services).Refused(sender, reply) is var line && reply.IsTemporary ? line : CountJunk(line);
+        new MailTrail(session, services, _turns).Refused(sender, reply) is var line && reply.IsTemporary ? line : CountJunk(line);
 
     private async ValueTask<string> RecipientAsync(SmtpCommand command)
     {
@@ -266,7 +269,7 @@ internal sealed class RelayDialogue(
             return refusal;
         }
 
-        if (_transaction!.BeginMessage() is { } moved)
+        if (await _transaction!.BeginMessageAsync() is { } moved)
         {
             await ResetAsync();
             return moved.Line;
@@ -324,7 +327,7 @@ internal sealed class RelayDialogue(
                 return await _client.SkipChunkAsync(chunk.Size) ? refusal : null;
             }
 
-            if (_transaction!.BeginMessage() is { } moved)
+            if (await _transaction!.BeginMessageAsync() is { } moved)
             {
                 await ResetAsync();
                 return await _client.SkipChunkAsync(chunk.Size) ? moved.Line : null;
@@ -381,7 +384,8 @@ internal sealed class RelayDialogue(
         if (_transaction is { } transaction)
         {
             _transaction = null;
-            transaction.Trail.Ended(transaction);
+            _mailboxes.EndTransaction();
+            await transaction.Trail.EndedAsync(transaction);
             await transaction.DisposeAsync();
         }
     }

@@ -2,7 +2,7 @@ namespace MailProxy.Proxy.Relay;
 
 /// <summary>
 /// One message on its way from the client to the stores. While the sender is quick, each piece goes to every store before the next is read.
-/// <see cref="RelayDialogue"/> calls <see cref="BeginAsync"/>, then one of the two Receive methods, and then <see cref="AnswerAsync"/>.
+/// <see cref="RelayDialogue"/> calls <see cref="BeginAsync"/>, then one of the two Receive methods, and then <see cref="AnswerAsync()"/>.
 /// </summary>
 internal sealed class RelayMessage : IDisposable
 {
@@ -199,18 +199,18 @@ internal sealed class RelayMessage : IDisposable
         var recipients = _transaction.Recipients;
         if ((_checks.Refusal ?? (_miltered is null ? null : await _miltered.FilterAsync(this))) is { } refusal)
         {
-            return Answer(MessageVerdict.ForAll(recipients, refusal));
+            return await AnswerAsync(MessageVerdict.ForAll(recipients, refusal));
         }
 
         var needsCopy = _miltered is null && _transaction.HasPaused && !IsLost;
         if (needsCopy && await _copy.SendAsync(_transaction, this, _piece.Content.ToArray(), _clock) is { } putOff)
         {
-            return Answer(MessageVerdict.ForAll(recipients, putOff));
+            return await AnswerAsync(MessageVerdict.ForAll(recipients, putOff));
         }
 
         if ((_session.IsLockedOut ? RelayReply.Of(ProxyFailure.EndedByOperator) : _transaction.EndMessage()) is { } moved)
         {
-            return Answer(MessageVerdict.ForAll(recipients, moved));
+            return await AnswerAsync(MessageVerdict.ForAll(recipients, moved));
         }
 
         // If the sender is repeating this message, some stores may have it already. They do not get its end, so they keep no second copy.
@@ -221,7 +221,7 @@ internal sealed class RelayMessage : IDisposable
         if (!await SendEndAsync())
         {
             _repeats.GiveBackAll();
-            return Answer(MessageVerdict.ForAll(recipients, MessageVerdict.TryAgain));
+            return await AnswerAsync(MessageVerdict.ForAll(recipients, MessageVerdict.TryAgain));
         }
 
         await AtAllStoresAsync(static (store, token) => store.ReadVerdictsAsync(token));
@@ -236,7 +236,7 @@ internal sealed class RelayMessage : IDisposable
 
         // If this answer makes the sender repeat the message, the stores that have it must not keep a second copy.
         await _repeats.PrepareAsync(verdict);
-        return Answer(verdict);
+        return await AnswerAsync(verdict);
     }
 
     /// <summary>Call this if the client left before it read the answer to its message.</summary>
@@ -385,11 +385,11 @@ internal sealed class RelayMessage : IDisposable
         await _session.Connection.ReturnHomeAsync();
     }
 
-    private string Answer(MessageVerdict verdict)
+    private async ValueTask<string> AnswerAsync(MessageVerdict verdict)
     {
         _transaction.IsAcknowledged = verdict.Answer.IsPositive;
         RelayLog.Answered(_services, _session, _transaction, verdict, _checks.Size);
-        _transaction.Trail.Answered(_transaction, verdict, _policy.IsLmtp, _checks.MessageId);
-        return verdict.ToLines(_policy.IsLmtp);
+        await _transaction.Trail.AnsweredAsync(_transaction, verdict, _policy.IsLmtp, _checks.MessageId);
+        return _policy.IsLmtp ? verdict.ToLmtpLines(_transaction.Named) : verdict.Answer.Line;
     }
 }

@@ -5,20 +5,42 @@ namespace MailProxy.Proxy.Relay;
 /// recipient's store at once. The client thus learns immediately if the store cannot take the recipient.
 /// </summary>
 internal sealed class RelayTransaction(
-    RelayEnvelope envelope, SessionContext session, RelayServices services, RelayPolicy policy, SessionDeadline deadline, string helo) : IAsyncDisposable
+    RelayEnvelope envelope, SessionContext session, RelayServices services, RelayPolicy policy, SessionDeadline deadline, string helo, MailboxLimit limit,
+    ReactorTurns turns) : IAsyncDisposable
 {
-    private readonly Dictionary<(string Store, string Mailbox), Delivery> _deliveries = [];
-    private readonly UsersInDelivery _inDelivery = new(services);
+    // Measured bytes on the heap. A mailbox has its delivery, user and route, and the store's answer. A link joins a recipient and a mailbox.
+    private const int RecipientBytes = 380;
+    private const int MailboxBytes = 700;
+    private const int LinkBytes = 40;
+    private const int StoreBytes = 8_192;
+
+    private readonly UsersInDelivery _inDelivery = new(services, turns);
+    private MessageDeliveries _deliveries = new(services.PartialDeliveries);
+    private RecipientExpansion _expansion = new(session, services, limit, turns);
     private OpenTransactions _stores = new(envelope, session, services, deadline);
+    private long _recipientBytes;
 
     public RelayEnvelope Envelope => envelope;
 
     public string Helo => helo;
 
-    /// <summary>The accepted recipients, in order. An address may occur twice.</summary>
+    /// <summary>The accepted recipients, in order. Each address occurs once.</summary>
     public List<Recipient> Recipients { get; } = [];
 
-    public MailTrail Trail { get; } = new(session, services);
+    /// <summary>For each accepted RCPT command, in order: its entry in <see cref="Recipients"/>.</summary>
+    public List<Recipient> Named { get; } = [];
+
+    public MailTrail Trail { get; } = new(session, services, turns);
+
+    /// <summary>The transaction's milters, or null.</summary>
+    public MilterChain? Milters { private get; init; }
+
+    /// <summary>
+    /// An estimate of the heap that the recipients, their mailboxes, the transactions with stores and the milters' changes take now. The message's content,
+    /// the connections' buffers and TLS are not included. Any thread may read it.
+    /// </summary>
+    public long HeldBytes => _recipientBytes + ((long)_deliveries.Count * MailboxBytes) + ((long)_stores.Count * StoreBytes) + Trail.HeldBytes
+        + (Milters?.HeldBytes ?? 0);
 
     /// <summary>True from DATA or the first BDAT on.</summary>
     public bool HasMessage { get; private set; }
@@ -46,7 +68,6 @@ internal sealed class RelayTransaction(
     /// <param name="isFromClient">False if a milter has supplied the recipients. The limits for clients then do not apply.</param>
     private async ValueTask<RelayReply[]> AddAsync(IReadOnlyList<Recipient> recipients, bool isFromClient)
     {
-        // 1. Ask the directory which users each address leads to.
         foreach (var recipient in recipients)
         {
             if (recipient.State == RecipientState.Undecided && !envelope.IsInternational && !Ascii.IsValid(recipient.Address))
@@ -55,11 +76,26 @@ internal sealed class RelayTransaction(
             }
         }
 
-        await RecipientLookup.LookUpAsync(recipients, session.Client, services, deadline.Token);
-        await session.Connection.ReturnHomeAsync();
+        var replies = new List<RelayReply>(recipients.Count);
+        while (replies.Count < recipients.Count)
+        {
+            // 1. Ask the directory which users each address leads to.
+            var round = await _expansion.NextRoundAsync(recipients, replies.Count, deadline.Token);
+            await AddRoundAsync(round, isFromClient, replies);
+        }
 
+        return [.. replies];
+    }
+
+    private async ValueTask AddRoundAsync(List<Recipient> round, bool isFromClient, List<RelayReply> replies)
+    {
         // 2. Find each user's store. Each mailbox gets one Delivery.
-        RouteAll(recipients, isFromClient);
+        await RouteAllAsync(round, isFromClient);
+        var recipients = round.FindAll(static recipient => recipient.First is null);
+        if (isFromClient && policy.MaySeparate && !services.PartialDeliveries.IsEmpty)
+        {
+            SeparateTransactions.AfterPartialDelivery(services.PartialDeliveries, envelope.Sender, Recipients, recipients);
+        }
 
         // 3. Send RCPT to the stores.
         await AskStoresAsync(recipients);
@@ -70,14 +106,25 @@ internal sealed class RelayTransaction(
         }
 
         // 4. Accept a recipient only if all its stores have accepted it. Otherwise undo the RCPT at those that have.
-        var replies = new RelayReply[recipients.Count];
-        for (var i = 0; i < replies.Length; i++)
+        foreach (var recipient in round)
         {
-            replies[i] = AcceptOrRefuse(recipients[i]);
+            replies.Add(recipient.First is { } first ? AnswerAgain(first) : AcceptOrRefuse(recipient));
         }
 
-        await _stores.TakeBackAsync(ForgetUnused(recipients));
-        return replies;
+        var unused = ForgetUnused(recipients);
+        limit.CountWork(unused.Select(static delivery => delivery.Transaction!).Distinct().Sum(static store => store.Recipients.Count));
+        await _stores.TakeBackAsync(unused);
+    }
+
+    /// <summary>Takes back one accepted RCPT that a milter has refused. The stores keep the recipient until <see cref="BeginAgainAsync"/>.</summary>
+    public void Withdraw(Recipient recipient)
+    {
+        Named.Remove(recipient);
+        if (!Named.Contains(recipient))
+        {
+            Recipients.Remove(recipient);
+            _expansion.Forget(recipient);
+        }
     }
 
     /// <summary>
@@ -85,15 +132,15 @@ internal sealed class RelayTransaction(
     /// recipient has moved since RCPT, or is being moved, the message is refused for all recipients. The sender will repeat it.
     /// </summary>
     /// <returns>The reply if the message is refused, otherwise null.</returns>
-    public RelayReply? BeginMessage()
+    public async ValueTask<RelayReply?> BeginMessageAsync()
     {
         HasMessage = true;
-        if (ClaimUsers() is not { } reply)
+        if (await ClaimUsersAsync() is not { } reply)
         {
             return null;
         }
 
-        Trail.Answered(this, MessageVerdict.ForAll(Recipients, reply), isLmtp: false, "");
+        await Trail.AnsweredAsync(this, MessageVerdict.ForAll(Recipients, reply), isLmtp: false, "");
         return reply;
     }
 
@@ -116,7 +163,7 @@ internal sealed class RelayTransaction(
     /// <param name="clock">The deadline for the whole message. It also applies while the node is shutting down.</param>
     public async ValueTask<RelayReply?> ResumeAsync(SessionDeadline clock)
     {
-        if (_inDelivery.IsEmpty && ClaimUsers() is { } moved)
+        if (_inDelivery.IsEmpty && await ClaimUsersAsync() is { } moved)
         {
             return moved;
         }
@@ -128,12 +175,14 @@ internal sealed class RelayTransaction(
             {
                 return RelayLog.Fail(services, session, user.Name, held);
             }
+
+            await turns.CountAsync();
         }
 
         _stores.Use(clock);
         try
         {
-            var putOff = await new ResumedDeliveries(_stores, session, services).AskAsync(Recipients);
+            var putOff = await new ResumedDeliveries(_stores, session, services, turns).AskAsync(Recipients);
 
             // An LMTP client hears each recipient's own reply, so the others can get the message.
             return policy.IsLmtp ? null : putOff;
@@ -152,25 +201,17 @@ internal sealed class RelayTransaction(
     {
         await DisposeAsync();
         Recipients.Clear();
-        _deliveries.Clear();
+        Named.Clear();
+        _recipientBytes = 0;
+        _deliveries = new(services.PartialDeliveries);
+        _expansion = new(session, services, limit: null, turns);
         (envelope, deadline) = (changed, clock);
         _stores = new OpenTransactions(envelope, session, services, deadline);
         return await AddAsync(recipients, isFromClient: false);
     }
 
-    /// <summary>Returns the delivery to a mailbox. If two recipients lead to the same mailbox, they share the delivery, and the user gets one copy.</summary>
-    public Delivery DeliveryTo(StoreNode node, string mailbox, Recipient recipient, bool isSmarthost)
-    {
-        if (!_deliveries.TryGetValue((node.Id, mailbox), out var delivery))
-        {
-            _deliveries[(node.Id, mailbox)] = delivery = new Delivery(node, mailbox, recipient, isSmarthost)
-            {
-                Group = services.PartialDeliveries.GroupOf(envelope.Sender, mailbox, recipient.Address),
-            };
-        }
-
-        return delivery;
-    }
+    public Delivery DeliveryTo(StoreNode node, string mailbox, Recipient recipient, bool isSmarthost) =>
+        _deliveries.To(node, mailbox, envelope.Sender, recipient, isSmarthost);
 
     /// <summary>Drops the unfinished transactions with stores, so that the stores keep nothing.</summary>
     public async ValueTask DisposeAsync()
@@ -185,13 +226,13 @@ internal sealed class RelayTransaction(
         }
     }
 
-    private RelayReply? ClaimUsers() => _inDelivery.Begin(Recipients) is { } moved
+    private async ValueTask<RelayReply?> ClaimUsersAsync() => await _inDelivery.BeginAsync(Recipients) is { } moved
         ? Fail(moved.User.Name, ProxyFailure.UserHeld, $"held, or moved from {moved.Route.Store?.Key}, since RCPT")
         : null;
 
-    private void RouteAll(IReadOnlyList<Recipient> recipients, bool isFromClient)
+    private async ValueTask RouteAllAsync(List<Recipient> recipients, bool isFromClient)
     {
-        var room = isFromClient ? services.Settings.Limits.Recipients - Recipients.Count : int.MaxValue;
+        var room = isFromClient ? services.Settings.Limits.Recipients - Named.Count : int.MaxValue;
         var first = Recipients.Count > 0 ? Recipients[0] : null;
         foreach (var recipient in recipients)
         {
@@ -200,7 +241,20 @@ internal sealed class RelayTransaction(
                 continue;
             }
 
-            var refusal = room > 0 ? Route(recipient) : new(452, "4.5.3 Too many recipients.");
+            if (room <= 0)
+            {
+                recipient.First = null;
+                recipient.Refuse(MailboxLimit.TooMany);
+                continue;
+            }
+
+            if (recipient.First is not null)
+            {
+                room -= recipient.First.State == RecipientState.Refused ? 0 : 1;
+                continue;
+            }
+
+            var refusal = await RouteAsync(recipient);
             refusal ??= isFromClient ? SeparateTransactions.Refusal(policy, recipient, first ?? recipient) : null;
             if (refusal is not null)
             {
@@ -211,21 +265,17 @@ internal sealed class RelayTransaction(
             first ??= recipient;
             room--;
         }
-
-        if (isFromClient && policy.MaySeparate && !services.PartialDeliveries.IsEmpty)
-        {
-            SeparateTransactions.AfterPartialDelivery(services.PartialDeliveries, envelope.Sender, Recipients, recipients);
-        }
     }
 
     // Adds a delivery for each mailbox that the address leads to. Returns the reply if the recipient is refused, otherwise null.
-    private RelayReply? Route(Recipient recipient) => recipient.Found! switch
+    private async ValueTask<RelayReply?> RouteAsync(Recipient recipient) => recipient.Found! switch
     {
         _ when recipient.Doubt is { } doubt => RelayLog.Fail(services, session, recipient.Address, doubt),
         { Outcome: LookupOutcome.Found, Users.Count: 0, Elsewhere.Count: 0 } => Fail(recipient.Address, ProxyFailure.NoSuchUser, "an alias without members"),
         { Outcome: LookupOutcome.Found } found when !found.TakesMailFrom(policy.IsAuthenticated ? session.User : null) =>
             Fail(recipient.Address, ProxyFailure.NoSuchUser, "the address takes mail only from certain users"),
-        { Outcome: LookupOutcome.Found } found => RouteUsers(recipient, found.Users) ?? SmarthostRoute.AddMembers(this, recipient, session, services),
+        { Outcome: LookupOutcome.Found } found =>
+            await RouteUsersAsync(recipient, found.Users) ?? await SmarthostRoute.AddMembersAsync(this, recipient, session, services, turns),
         { Outcome: LookupOutcome.NoSuchUser } found => Fail(recipient.Address, ProxyFailure.NoSuchUser, found.Detail),
         { Outcome: LookupOutcome.NotOurDomain } when policy.MayLeave && services.NewestSmarthost is not null =>
             SmarthostRoute.Add(this, recipient, recipient.Address, session, services),
@@ -233,8 +283,9 @@ internal sealed class RelayTransaction(
         var found => Fail(recipient.Address, ProxyFailure.DirectoryUnavailable, found.Detail),
     };
 
-    private RelayReply? RouteUsers(Recipient recipient, IReadOnlyList<DirectoryUser> users)
+    private async ValueTask<RelayReply?> RouteUsersAsync(Recipient recipient, IReadOnlyList<DirectoryUser> users)
     {
+        (recipient.Users.Capacity, recipient.Deliveries.Capacity) = (users.Count, users.Count);
         foreach (var user in users)
         {
             var route = services.Routing.Route(user, MailProtocol.Lmtp);
@@ -244,8 +295,15 @@ internal sealed class RelayTransaction(
             }
 
             var node = route.Value.Store!;
-            recipient.Users.Add((user, route.Value));
-            recipient.Deliveries.Add(DeliveryTo(node, MailboxText.Of(user, recipient.Address, node), recipient, isSmarthost: false));
+            var delivery = DeliveryTo(node, MailboxText.Of(user, recipient.Address, node), recipient, isSmarthost: false);
+            if (delivery.Owner is not { } owner || owner.User.Name != user.Name || owner.Route != route.Value)
+            {
+                delivery.Owner = (user, route.Value);
+            }
+
+            recipient.Users.Add(delivery.Owner.Value);
+            recipient.Deliveries.Add(delivery);
+            await turns.CountAsync();
         }
 
         return null;
@@ -281,22 +339,11 @@ internal sealed class RelayTransaction(
         }
     }
 
-    private static List<Delivery> Unanswered(IReadOnlyList<Recipient> recipients)
-    {
-        var deliveries = new List<Delivery>(recipients.Count);
-        foreach (var recipient in recipients)
-        {
-            foreach (var delivery in recipient.Deliveries)
-            {
-                if (recipient.State == RecipientState.Undecided && delivery.Reply is null && !deliveries.Contains(delivery))
-                {
-                    deliveries.Add(delivery);
-                }
-            }
-        }
-
-        return deliveries;
-    }
+    private static List<Delivery> Unanswered(IReadOnlyList<Recipient> recipients) =>
+    [
+        .. recipients.Where(static recipient => recipient.State == RecipientState.Undecided).SelectMany(static recipient => recipient.Deliveries)
+            .Where(static delivery => delivery.Reply is null).Distinct(),
+    ];
 
     // A store may refuse a recipient who has moved, and name the new store (a referral). This method then asks the new store. If the new store cannot be asked,
     // the client gets a temporary refusal, so that the mail does not bounce.
@@ -330,7 +377,7 @@ internal sealed class RelayTransaction(
             }
 
             recipient.Deliveries[index] = moved;
-            Forget(delivery);
+            _deliveries.Remove(delivery);
         }
     }
 
@@ -372,6 +419,18 @@ internal sealed class RelayTransaction(
         }
     }
 
+    private RelayReply AnswerAgain(Recipient first)
+    {
+        if (first.Refusal is { } refusal)
+        {
+            return refusal;
+        }
+
+        Named.Add(first);
+        _recipientBytes += IntPtr.Size;
+        return RelayReply.Taken;
+    }
+
     private RelayReply AcceptOrRefuse(Recipient recipient)
     {
         var reply = recipient.Reply;
@@ -379,6 +438,9 @@ internal sealed class RelayTransaction(
         {
             recipient.Accept();
             Recipients.Add(recipient);
+            Named.Add(recipient);
+            var characters = recipient.Address.Length + (recipient.OriginalRecipient?.Length ?? 0);
+            _recipientBytes += RecipientBytes + (sizeof(char) * characters) + (LinkBytes * recipient.Deliveries.Count);
             return reply;
         }
 
@@ -397,6 +459,7 @@ internal sealed class RelayTransaction(
             recipient.Refuse(reply);
         }
 
+        _expansion.Refused(recipient);
         return reply;
     }
 
@@ -409,7 +472,7 @@ internal sealed class RelayTransaction(
         {
             foreach (var delivery in recipient.State == RecipientState.Refused ? recipient.Deliveries : [])
             {
-                if (!delivery.IsAccepted && Forget(delivery) && delivery.Reply is { IsPositive: true })
+                if (!delivery.IsAccepted && _deliveries.Remove(delivery) && delivery.Reply is { IsPositive: true })
                 {
                     unused.Add(delivery);
                 }
@@ -418,8 +481,6 @@ internal sealed class RelayTransaction(
 
         return unused;
     }
-
-    private bool Forget(Delivery delivery) => _deliveries.Remove((delivery.Node.Id, delivery.Mailbox));
 
     private RelayReply Fail(string address, ProxyFailure failure, string detail) =>
         RelayLog.Fail(services, session, address, new FailureReport(failure, detail, null));

@@ -5,7 +5,7 @@ namespace MailProxy.Proxy.Relay;
 /// only put off: a permanent refusal of the message would bounce it for the other recipients too. The sender's next attempt
 /// gets the store's own answer at RCPT.
 /// </summary>
-internal sealed class ResumedDeliveries(OpenTransactions stores, SessionContext session, RelayServices services)
+internal sealed class ResumedDeliveries(OpenTransactions stores, SessionContext session, RelayServices services, ReactorTurns turns)
 {
     // A server takes at least 100 recipients in a transaction (RFC 5321 4.5.3.1.8), and Limits:Recipients is 1,000 by default.
     private const int MostParts = 10;
@@ -16,7 +16,7 @@ internal sealed class ResumedDeliveries(OpenTransactions stores, SessionContext 
         var deliveries = recipients.SelectMany(static recipient => recipient.Deliveries)
             .Where(static delivery => delivery is { Reply.IsPositive: true, Transaction.IsGivenBack: true })
             .Distinct().ToList();
-        FollowCatalog(recipients, deliveries);
+        await FollowCatalogAsync(recipients, deliveries);
 
         // A store that heard the recipients one by one could not say that they are too many for one transaction.
         var open = deliveries;
@@ -49,7 +49,7 @@ internal sealed class ResumedDeliveries(OpenTransactions stores, SessionContext 
         && delivery.Said is { Code: 452 } or { Lines: [.., [_, '.', '5', '.', '3', ' ', ..]] };
 
     // A store's addresses or TLS may have changed since RCPT.
-    private void FollowCatalog(List<Recipient> recipients, List<Delivery> deliveries)
+    private async ValueTask FollowCatalogAsync(List<Recipient> recipients, List<Delivery> deliveries)
     {
         var current = new Dictionary<string, StoreNode>(StringComparer.Ordinal);
         foreach (var (user, _) in recipients.SelectMany(static recipient => recipient.Users))
@@ -58,6 +58,8 @@ internal sealed class ResumedDeliveries(OpenTransactions stores, SessionContext 
             {
                 current[store.Key] = store;
             }
+
+            await turns.CountAsync();
         }
 
         foreach (var delivery in deliveries.Where(static delivery => !delivery.IsSmarthost))

@@ -43,5 +43,5 @@ internal static class SeparateTransactions
 
     // The first recipient decides which stores the transaction uses. So an alias that leads to several stores can get mail if it comes first.
     private static bool NeedsOtherStore(Recipient recipient, Recipient first) =>
-        !recipient.Deliveries.TrueForAll(delivery => first.Deliveries.Exists(other => other.Node.Id == delivery.Node.Id));
+        recipient.Deliveries.Select(static delivery => delivery.Node.Id).Distinct().Any(store => !first.Deliveries.Exists(other => other.Node.Id == store));
 }

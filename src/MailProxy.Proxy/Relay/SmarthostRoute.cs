@@ -24,7 +24,8 @@ internal static class SmarthostRoute
     /// node an open relay, because their addresses come from our own directory.
     /// </summary>
     /// <returns>The reply if the recipient must be refused, otherwise null.</returns>
-    public static RelayReply? AddMembers(RelayTransaction transaction, Recipient recipient, SessionContext session, RelayServices services)
+    public static async ValueTask<RelayReply?> AddMembersAsync(
+        RelayTransaction transaction, Recipient recipient, SessionContext session, RelayServices services, ReactorTurns turns)
     {
         foreach (var address in recipient.Found!.Elsewhere)
         {
@@ -44,6 +45,8 @@ internal static class SmarthostRoute
             {
                 return refusal;
             }
+
+            await turns.CountAsync();
         }
 
         return null;

@@ -122,7 +122,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     /// </summary>
     public async ValueTask TakeBackAsync(IReadOnlyCollection<Delivery> deliveries, CancellationToken cancellationToken)
     {
-        Recipients.RemoveAll(deliveries.Contains);
+        Recipients.RemoveAll(deliveries.ToHashSet().Contains);
         string[] commands = ["RSET\r\n", mail, .. Recipients.Select(delivery => delivery.ToCommand(connection))];
         await RequireAllAsync(commands, "RSET", "after RSET it refused what it had accepted before", cancellationToken);
     }

@@ -1,14 +1,14 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>The users to whom a message is being delivered right now. A move of such a user waits until the delivery has ended.</summary>
-internal sealed class UsersInDelivery(RelayServices services)
+internal sealed class UsersInDelivery(RelayServices services, ReactorTurns turns)
 {
     private readonly List<UserClaim> _claims = [];
 
     public bool IsEmpty => _claims.Count == 0;
 
     /// <summary>Adds the recipients' users. Returns the first user who has moved or was put on hold since RCPT, or null if there is none.</summary>
-    public (DirectoryUser User, RouteDecision Route)? Begin(List<Recipient> recipients)
+    public async ValueTask<(DirectoryUser User, RouteDecision Route)?> BeginAsync(List<Recipient> recipients)
     {
         (DirectoryUser, RouteDecision)? moved = null;
         foreach (var (user, route) in recipients.SelectMany(static recipient => recipient.Users))
@@ -19,6 +19,7 @@ internal sealed class UsersInDelivery(RelayServices services)
             }
 
             _claims.Add(claim);
+            await turns.CountAsync();
         }
 
         return moved;

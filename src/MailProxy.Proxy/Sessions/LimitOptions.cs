@@ -169,7 +169,9 @@ public sealed class LimitOptions
     [Range(1024, double.PositiveInfinity)]
     public long MessageSize { get; set; } = 64L * 1024 * 1024;
 
-    /// <summary>Maximum number of recipients of one message. RFC 5321 asks for at least 100.</summary>
+    /// <summary>
+    /// Maximum number of recipients of one message. RFC 5321 asks for at least 100. Together they may lead to 10,000 mailboxes, or to this many if more.
+    /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int Recipients { get; set; } = 1_000;
 

@@ -43,7 +43,7 @@ internal sealed class SubmissionRules(DirectoryUser user, SessionContext session
     {
         if (present >= MaxRecipients)
         {
-            group.ForEach(static recipient => recipient.Refuse(new(452, "4.5.3 Too many recipients.")));
+            group.ForEach(static recipient => recipient.Refuse(MailboxLimit.TooMany));
             return;
         }
 

@@ -166,6 +166,41 @@ public abstract class MilterSuite(RigTransport on) : MilterRig(on)
         await client.ExpectAsync("250 2.0.0 *");
     }
 
+    [Theory]
+    [InlineData("c", "r")]
+    [InlineData("r", "c")]
+    public async Task A_recipient_that_is_named_twice_gets_the_message_if_the_milter_accepts_it_once(string first, string second)
+    {
+        await using var milter = new ScriptedMilter();
+        await using var rig = Rig(milter);
+        var store = await Relay.RecordingLmtpStore.StartAsync(rig, "store-1");
+        var client = await MailAsync(rig);
+        foreach (var answer in new[] { first, second })
+        {
+            milter.Answers['R'] = [answer];
+            await client.SendLineAsync("RCPT TO:<alice@example.org>");
+            await client.ExpectAsync(answer == "c" ? "250 *" : "550 *");
+        }
+
+        await SendAsync(client, Message);
+
+        await client.ExpectAsync("250 2.0.0 *");
+        Assert.Equal(["alice"], store.Messages);
+    }
+
+    [Fact]
+    public async Task A_header_with_too_many_lines_is_refused_before_a_milter_gets_it()
+    {
+        await using var milter = new ScriptedMilter();
+        await using var rig = Rig(milter);
+        var client = await MailAsync(rig);
+        await NameAliceAsync(rig, client);
+
+        await SendAsync(client, string.Concat(Enumerable.Repeat("a:\r\n", 20_000)) + "\r\ntext\r\n");
+
+        await client.ExpectAsync("552 5.3.4 The header of this message is too long.");
+    }
+
     [Fact]
     public async Task A_milter_can_change_sender_and_recipients()
     {
