@@ -270,7 +270,7 @@ groups:
           summary: 'A thread of proxy {{ $labels.instance }} has no CPU time left.'
           runbook_url: docs/runbooks.md#proxybusy
       - alert: ProxyTurnsAway
-        expr: 'max by (instance, mailproxy_problem) (mailproxy_problems{mailproxy_problem=~"proxy_full|spool_fails"})'
+        expr: 'max by (instance, mailproxy_problem) (mailproxy_problems{mailproxy_problem=~"proxy_full|spool_fails|proxy_out_of_memory"})'
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -291,7 +291,7 @@ groups:
           summary: 'Node {{ $labels.instance }} cannot write all lines of its log or its mail history.'
           runbook_url: docs/runbooks.md#logincomplete
       - alert: NeedsCare
-        expr: 'max by (mailproxy_problem) (mailproxy_problems{mailproxy_problem=~"no_route|directory_warns|routing_warns|consul_rewound|users_refused|many_pins|proxy_warns|proxy_certificate"} or mailproxy_cluster_problems{mailproxy_problem=~"proxy_silent|proxy_lost_consul|settings_disagree|clock_off|job_stuck|job_failed|mail_misplaced|mail_set_aside|set_aside_unverified|mailboxes_emptied|stray_backup|stray_backups_unknown|consul_rewound"})'
+        expr: 'max by (mailproxy_problem) (mailproxy_problems{mailproxy_problem=~"no_route|directory_warns|routing_warns|routes_not_saved|consul_rewound|users_refused|many_pins|proxy_warns|proxy_certificate"} or mailproxy_cluster_problems{mailproxy_problem=~"proxy_silent|proxy_lost_consul|settings_disagree|clock_off|job_stuck|job_failed|mail_misplaced|mail_set_aside|set_aside_unverified|mailboxes_emptied|stray_backup|stray_backups_unknown|consul_rewound"})'
         for: 1m
         labels: { severity: warning }
         annotations:

@@ -4,6 +4,18 @@ namespace MailProxy.Routing;
 public sealed record RoutingProblem(RoutingProblemCode Code, string Text)
 {
     internal static RoutingProblem Other(string text) => new(RoutingProblemCode.Other, text);
+
+    /// <summary>Describes a failure by where it can be repaired: in this proxy's memory, on its disk, or else in Consul.</summary>
+    /// <param name="what">What has failed. The reason is added.</param>
+    internal static RoutingProblem Of(string what, Exception failure) => failure switch
+    {
+        _ when IsOutOfMemory(failure) => new(RoutingProblemCode.OutOfMemory, $"{what}: this proxy has run out of memory"),
+        IOException or UnauthorizedAccessException => new(RoutingProblemCode.NotSaved, $"{what}: {failure.Message}"),
+        _ => Other($"{what}: {failure.Message}"),
+    };
+
+    /// <summary>Also looks inside, because HTTP and TLS report a failed allocation as a failed connection.</summary>
+    internal static bool IsOutOfMemory(Exception? failure) => failure is not null && (failure is OutOfMemoryException || IsOutOfMemory(failure.InnerException));
 }
 
 public enum RoutingProblemCode
@@ -15,4 +27,13 @@ public enum RoutingProblemCode
 
     /// <summary>Consul has lost entries, and the known ones stay in use.</summary>
     KeptAfterLoss,
+
+    /// <summary>Consul has routes that this proxy could not load, for another reason than its memory.</summary>
+    NotLoaded,
+
+    /// <summary>This proxy has too little memory to load or save the routes.</summary>
+    OutOfMemory,
+
+    /// <summary>This proxy's disk does not take the routes.</summary>
+    NotSaved,
 }

@@ -40,7 +40,7 @@ public sealed class RoutingService : IRoutingSource
         _logger = loggers.CreateLogger("MailProxy.Routing");
         _router = new Router(
             options.Prefix, () => _feeds?.Max(feed => feed.Status.Age) ?? TimeSpan.Zero,
-            () => _feeds is null ? [] : FeedProblems.Of(_feeds, consul.Address).Select(problem => problem.Text), _logger)
+            () => FeedProblems.Of(_feeds!, consul.Address).Append(_places!.LoadProblem).OfType<RoutingProblem>().Select(problem => problem.Text), _logger)
         { Homes = new(time) };
         Pins = new(_router);
         Locks = new(_router, _logger);
@@ -63,6 +63,9 @@ public sealed class RoutingService : IRoutingSource
 
     /// <summary>True while this proxy cannot keep its session in Consul, so that it probably misses changes too.</summary>
     public bool HasLostConsul => _membership?.Problem is not null;
+
+    /// <summary>True while Consul has routes that this proxy could not load, so that it routes nobody.</summary>
+    public bool IsSuspended => _router.IsSuspended;
 
     /// <summary>The reason why this proxy should get no users although it has routes (see <see cref="StoreReach"/>). Otherwise null.</summary>
     public string? Isolation => Reach?.Unreadiness;
@@ -94,8 +97,13 @@ public sealed class RoutingService : IRoutingSource
     {
         get
         {
-            string?[] others = [_membership?.Problem, _confirmer?.Problem, DirectLocksProblem, .. _lastGood?.Problems ?? [], .. _places.Problems];
-            return [.. FeedProblems.Of(_feeds, _consul.Address), .. others.OfType<string>().Select(RoutingProblem.Other)];
+            string?[] others = [_membership?.Problem, DirectLocksProblem];
+            RoutingProblem?[] all =
+            [
+                .. FeedProblems.Of(_feeds, _consul.Address), .. others.OfType<string>().Select(RoutingProblem.Other), _confirmer?.Problem,
+                .. _lastGood?.Problems ?? [], .. _places.Problems,
+            ];
+            return [.. all.OfType<RoutingProblem>()];
         }
     }
 
@@ -123,6 +131,7 @@ public sealed class RoutingService : IRoutingSource
         var pins = _feeds.OfType<KvMapFeed<Pin>>().First();
         var slots = _feeds.OfType<SlotFeed>().First();
         _feeds = [.. _feeds, RoutingFeeds.CreateLocks(_context)];
+        _router.ServesUsers = true;
         _membership = new ProxyMembership(_consul, keys, participation, () => new AppliedRoutes(pins.Applied, slots.Applied, slots.Count), _time, _logger);
         Pins.WarnIfMany(_logger);
         _confirmer = new MoveConfirmer(_consul, keys, participation.NodeId, presence, _router, _time, _logger);

@@ -132,6 +132,43 @@ public sealed class ConsulProblemsTests : IAsyncLifetime
         await Eventually.TrueAsync(() => _proxy.Kinds() == "consul_down", _proxy.Kinds);
     }
 
+    [Fact]
+    public async Task A_disk_that_refuses_the_routes_is_the_problem_of_its_proxy()
+    {
+        await using var registration = await RegisterAsync(() => []);
+        await File.WriteAllTextAsync(_folder.File("state"), "a file in the folder's place", None);
+        var routing = (RoutingService)_proxy.Node.Routing;
+        routing.KeepLastGood(new() { File = _folder.File("state", "routing.json") });
+        await LoadAsync();
+        await Eventually.TrueAsync(() => Saved() == "routes_not_saved", _proxy.Kinds);
+        Assert.Equal("proxy-1", _proxy.Finder.Find()[0].Subject);
+
+        File.Delete(_folder.File("state"));
+        Assert.Equal("", Saved());
+
+        string Saved()
+        {
+            routing.SaveLocks();
+            return _proxy.Kinds();
+        }
+    }
+
+    [Fact]
+    public async Task Routes_that_do_not_fit_into_memory_are_no_fault_of_consul()
+    {
+        await using var registration = await RegisterAsync(() => []);
+        var routing = (RoutingService)_proxy.Node.Routing;
+        await PutAsync("users/bob@example.org", "store-1");
+        await LoadAsync();
+        routing.Pins.BeforeRemoval(_ => throw new InsufficientMemoryException());
+        using var client = new ConsulClient(_consul, TimeProvider.System);
+        await client.Kv.DeleteAsync($"{_consul.Prefix}/users/bob@example.org", None);
+        await Eventually.TrueAsync(() => _proxy.Kinds() == "proxy_out_of_memory", _proxy.Kinds);
+
+        var answer = ProblemListTests.Proxy("proxy-1", [.. _proxy.Finder.Find(), new("proxy_not_ready", "proxy-1", "routing", null)]);
+        Assert.Equal("proxy-1 has too little memory", Assert.Single(ProblemListTests.StatusOf([answer]).Problems).What);
+    }
+
     private Task<StoreEngine> OpenAsync(long minFree) => StoreEngine.OpenAsync(
         new() { Data = _folder.File("data"), MinFreeOctets = minFree }, new MimeKitMessageAnalyzer(), NullLogger.Instance,
         TimeProvider.System, None);

@@ -236,6 +236,15 @@ internal static class ProblemKinds
     public static ProblemKind SpoolFails { get; } = OfProxy(
         "spool_fails", Critical, "{0} cannot keep messages on its disk", "Large messages wait at their senders.", "Check the folder of Milter:SpoolPath.");
 
+    public static ProblemKind ProxyOutOfMemory { get; } = OfProxy(
+        "proxy_out_of_memory", Critical, "{0} has too little memory", "While it cannot load its routes, it defers new logins and mail.",
+        "Give {0} more memory (docs/sizing.md). Once it serves, remove needless pins: mailproxy pins prune");
+
+    public static ProblemKind RoutesNotSaved { get; } = OfProxy(
+        "routes_not_saved", Warning, "{0} cannot save the routes on its disk",
+        "Failovers wait for it. After a restart while Consul is down, it has old routes or none.",
+        "On {0}, free some space on the disk of Routing:LastGood:File, or make its folder writable.");
+
     public static ProblemKind ProxyIsolated { get; } = OfProxy(
         "proxy_isolated", Critical, "{0} reaches no store", "Whoever connects to {0} cannot log in.", "Check the network and the certificates of {0}.");
 

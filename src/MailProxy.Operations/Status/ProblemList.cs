@@ -18,6 +18,7 @@ internal static class ProblemList
         (DirectoryLostUsers, [RegularUsersRefused]),
         (RelayFails, [RelayFailsSome]),
         (ConsulDown, [StrayBackupsUnknown, NotChecked]),
+        (ProxyOutOfMemory, [ProxyNotReady]),
     }
         .SelectMany(row => row.Effects, (row, effect) => (row.Cause, Effect: effect))
         .Concat(OfFailingStore.Select(cause => (Cause: cause, Effect: StoreFailing)))

@@ -28,6 +28,7 @@ internal sealed class NodeProbes(WatchedNode node, CancellationToken stop)
     private volatile ProbeResults _last = ProbeResults.None;
     private Task _round = Task.CompletedTask;
     private long? _ended;
+    private volatile bool _lackedMemory;
 
     public ProbeResults Results => _ended is { } at && node.Time.GetElapsedTime(at) < Valid ? _last : ProbeResults.None;
 
@@ -48,6 +49,7 @@ internal sealed class NodeProbes(WatchedNode node, CancellationToken stop)
     private async Task RoundAsync()
     {
         var (before, began) = (Results, node.Time.GetUtcNow());
+        _lackedMemory = false;
         var all = (
             from store in node.Routing.Router.Stores
             where store.State != StoreState.Offline
@@ -71,7 +73,7 @@ internal sealed class NodeProbes(WatchedNode node, CancellationToken stop)
             one => one.Item.endpoint, one => one.Index < MostAddresses ? began.Ticks : _tried.GetValueOrDefault(one.Item.endpoint));
         var full = await FindFullAsync(faults);
         await survey;
-        _last = new(faults, FaultOf(await directory, before.Directory), FaultOf(await consul, before.Consul)) { Full = full };
+        _last = new(faults, FaultOf(await directory, before.Directory), FaultOf(await consul, before.Consul)) { Full = full, LackedMemory = _lackedMemory };
         lock (_gate)
         {
             _ended = node.Time.GetTimestamp();
@@ -121,6 +123,12 @@ internal sealed class NodeProbes(WatchedNode node, CancellationToken stop)
         {
             return await probe(limit.Token).WaitAsync(limit.Token);
         }
+        catch (Exception exception) when (exception.GetBaseException() is OutOfMemoryException)
+        {
+            // That says nothing about the server.
+            _lackedMemory = true;
+            return null;
+        }
         catch (Exception exception)
         {
             return exception is OperationCanceledException ? $"no answer within {(patience ?? Patience).TotalSeconds:0} s" : exception.Message;
@@ -137,4 +145,7 @@ internal sealed record ProbeResults(IReadOnlyDictionary<EndpointHealth, ProbeFau
 
     /// <summary>The addresses that fail because they are full.</summary>
     public IReadOnlyDictionary<EndpointHealth, FullService> Full { get; init; } = new Dictionary<EndpointHealth, FullService>();
+
+    /// <summary>True if a probe has no result, because this proxy had no memory for it.</summary>
+    public bool LackedMemory { get; init; }
 }

@@ -83,9 +83,12 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         [
             down ?? traffic.OfDirectory() ?? (node.Directory.Notice is { } notice ? DirectoryWarns.At("", notice) : null),
             OfLostUsers(),
+            probed.LackedMemory ? ProxyOutOfMemory.At(node.Name, "it has run out of memory while it probed its servers") : null,
             .. traffic.OfRelay(),
             .. node.Proxy.Settings.Milter.Servers.Select(traffic.OfMilter),
-            .. traffic.OfProxy(node.Name),
+
+            // Users have no route at a proxy that could not load the routes, whatever Consul has.
+            .. traffic.OfProxy(node.Name).Where(finding => finding?.Kind != NoRoute.Name || node.Routing is not RoutingService { IsSuspended: true }),
         ];
     }
 
@@ -119,6 +122,16 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         yield return consul.LostSince is { } since ? RoutesLost.At("", "'mailproxy routes lost' lists them", since) : null;
         yield return consul.Pins.Count is >= ProxyPins.Many and var pins ? ManyPins.At("", $"{pins} pins") : null;
         var problems = consul.CodedProblems;
+        foreach (var problem in problems)
+        {
+            yield return problem.Code switch
+            {
+                RoutingProblemCode.OutOfMemory => ProxyOutOfMemory.At(node.Name, problem.Text),
+                RoutingProblemCode.NotSaved => RoutesNotSaved.At(node.Name, problem.Text),
+                _ => null,
+            };
+        }
+
         var silent = problems.FirstOrDefault(problem => problem.Code == RoutingProblemCode.ConsulSilent);
         if ((silent?.Text ?? probed.Consul?.Reason) is { } silence)
         {
@@ -126,8 +139,8 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
             yield break;
         }
 
-        // A loss of routes is reported above.
-        foreach (var problem in problems.Where(problem => problem.Code != RoutingProblemCode.KeptAfterLoss))
+        // The other codes are reported above, or as the reason why the proxy is not ready.
+        foreach (var problem in problems.Where(problem => problem.Code == RoutingProblemCode.Other))
         {
             yield return RoutingWarns.At("", problem.Text);
         }

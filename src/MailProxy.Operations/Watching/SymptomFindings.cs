@@ -15,7 +15,7 @@ internal sealed class SymptomFindings
         (FaultyPart.Store, [.. OfFailingStore, StoreFailing]),
         (FaultyPart.Directory, [DirectoryDown, DirectoryFailsSome, DirectoryLostUsers]),
         (FaultyPart.Account, [DirectoryLostUsers]),
-        (FaultyPart.Routing, [NoRoute, UsersHeld, UsersRefused, TakeoverStopped]),
+        (FaultyPart.Routing, [NoRoute, UsersHeld, UsersRefused, TakeoverStopped, ProxyOutOfMemory]),
         (FaultyPart.Relay, [RelayFails, RelayFailsSome]),
         (FaultyPart.Milter, [MilterFails]),
         (FaultyPart.Proxy, [ProxyFull, SpoolFails]),

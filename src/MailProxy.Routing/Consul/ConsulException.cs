@@ -20,4 +20,7 @@ public sealed class ConsulException : Exception
     /// The reason why Consul did not answer. Unlike the exception's message, this text does not name the request. Null if there was an answer.
     /// </summary>
     public string? Silence { get; init; }
+
+    /// <summary>True if Consul has answered with more than this program reads.</summary>
+    internal bool IsTooLarge { get; init; }
 }

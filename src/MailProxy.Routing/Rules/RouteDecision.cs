@@ -26,6 +26,9 @@ public sealed record RouteDecision(RouteOutcome Outcome, string? StoreId, StoreN
     /// </summary>
     internal PlaceUses? PinnedUses { get; init; }
 
+    /// <summary>While the router is suspended: what its last routes say. That may end a session, but never begins one.</summary>
+    internal RouteDecision? LastKnown { get; init; }
+
     /// <summary>
     /// Counts a login, session or delivery at the user's server. After this call, the caller must read the user's route again, because the route may have
     /// changed before the count began.

@@ -10,6 +10,7 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile RoutingView _view = RoutingView.Empty;
     private CountedPins _counted = new(RoutingView.Empty.Pins, default, [], []);
+    private volatile int _suspensions;
 
     public event Action<RouteChange>? Changed;
 
@@ -55,17 +56,33 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
 
     public RoutingView View => _view;
 
+    /// <summary>False in an operator's command, which checks its routes against Consul before it acts.</summary>
+    public bool ServesUsers { get; set; }
+
+    /// <summary>True while Consul has routes that this proxy has failed to load. The routes in use are then only a part of them.</summary>
+    public bool IsSuspended => _suspensions > 0 && ServesUsers;
+
     public string? Unreadiness => _view switch
     {
+        _ when IsSuspended => string.Join("; ", ["routing: this proxy could not load all routes", .. problems()]),
         { Loaded: not ViewParts.All } v => string.Join("; ", [$"routing: not loaded from Consul yet: {ViewParts.All & ~v.Loaded}", .. problems()]),
         { Stores.Count: 0 } => string.Join("; ", ["routing: Consul lists no store", .. problems()]),
         _ => null,
     };
 
-    public RouteDecision Route(string user, string? directoryHome) => RouteRules.Decide(_view, prefix, user, Homes.Correct(user, directoryHome));
+    public RouteDecision Route(string user, string? directoryHome) => Decide(user, Homes.Correct(user, directoryHome), ignoresPin: false);
+
+    /// <summary>Stops routing until <see cref="Resume"/> has been called as often. It allocates nothing.</summary>
+    public void Suspend() => Interlocked.Increment(ref _suspensions);
+
+    public void Resume()
+    {
+        Interlocked.Decrement(ref _suspensions);
+        Publish(view => view, RouteChange.Anybody);
+    }
 
     /// <summary>Returns the store that the other rules name for a user with exactly this home.</summary>
-    public string? StoreWithoutPin(string user, string? directoryHome) => RouteRules.Decide(_view, prefix, user, directoryHome, ignoresPin: true).StoreId;
+    public string? StoreWithoutPin(string user, string? directoryHome) => Decide(user, directoryHome, ignoresPin: true).StoreId;
 
     public void ForgetHome(string user) => Homes.Forget(user.ToLowerInvariant());
 
@@ -77,7 +94,11 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
         }
     }
 
-    public IReadOnlyList<RuleLook> Explain(string user, string? directoryHome) => RouteRules.Explain(_view, prefix, user, Homes.Correct(user, directoryHome));
+    public IReadOnlyList<RuleLook> Explain(string user, string? directoryHome)
+    {
+        var looks = RouteRules.Explain(_view, prefix, user, Homes.Correct(user, directoryHome));
+        return IsSuspended ? [.. looks.Select(look => look with { Decides = false })] : looks;
+    }
 
     public void Publish(Func<RoutingView, RoutingView> change, RouteChange moved)
     {
@@ -92,8 +113,9 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
             _view = next;
         }
 
-        if (_view is { Loaded: ViewParts.All, Places: not { Problem: PlaceBook.NotRead } }
-            || (_view.Loaded == ViewParts.All && !_view.Services.Values.Any(PlaceView.IsOneServer)))
+        var view = _view;
+        var hasPlaces = view.Places is not { Problem: PlaceBook.NotRead } || !view.Services.Values.Any(PlaceView.IsOneServer);
+        if (view.Loaded == ViewParts.All && hasPlaces && !IsSuspended)
         {
             _ready.TrySetResult();
         }
@@ -101,6 +123,14 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
         // The change is announced outside the lock, so two changes may be announced in the wrong order. The wrong order does no harm, because listeners read
         // the current routes.
         Announce(isFirst ? RouteChange.Anybody : moved);
+    }
+
+    private RouteDecision Decide(string user, string? home, bool ignoresPin)
+    {
+        var decision = RouteRules.Decide(_view, prefix, user, home, ignoresPin);
+        return IsSuspended
+            ? new RouteDecision(RouteOutcome.NotLoaded, null, null, RouteReason.None, "this proxy could not load all routes") { LastKnown = decision }
+            : decision;
     }
 
     // When a store is no longer offline, simultaneous logins there are limited for some seconds. This method sets that limit. Call it before the new routes are

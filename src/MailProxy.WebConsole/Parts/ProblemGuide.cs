@@ -13,6 +13,7 @@ internal static class ProblemGuide
         ("failures", [DirectoryDown, DirectoryFailsSome, DirectorySlow, RegularUsersRefused, NoRoute]),
         ("users", [DirectoryLostUsers, DirectoryWarns, UsersRefused, MailMisplaced, MailSetAside, SetAsideUnverified, MailboxesEmptied]),
         ("maps", [RoutesLost, ConsulRewound, RoutingWarns, ManyPins, UsersHeld]),
+        ("proxies", [ProxyOutOfMemory, RoutesNotSaved]),
     ];
 
     /// <summary>Returns the last part of the page's path. A kind that only a newer proxy knows is among the proxies.</summary>

@@ -18,6 +18,10 @@ internal static class RoutingStart
                 await routing.ReadyAsync(cancellationToken).WaitAsync(Reminder, time, cancellationToken);
                 return;
             }
+            catch (TimeoutException) when (routing is RoutingService { IsSuspended: true })
+            {
+                logger.LogWarning("Waiting for all routes to load before listening: {Detail}", routing.Detail);
+            }
             catch (TimeoutException)
             {
                 logger.LogWarning("Waiting for the first answer from Consul before listening (without Consul: Routing:Mode static): {Detail}", routing.Detail);

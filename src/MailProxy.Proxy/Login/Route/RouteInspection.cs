@@ -74,7 +74,7 @@ public static class RouteInspection
         RouteOutcome.Routed => null,
         RouteOutcome.Held => "logins wait: the user is on hold",
         RouteOutcome.StoreOffline => "logins get a temporary failure: the store is offline",
-        RouteOutcome.NotLoaded => "nothing was loaded from Consul",
+        RouteOutcome.NotLoaded => "logins get a temporary failure: the routes are not loaded",
         _ => "logins get a temporary failure: there is no route",
     };
 }

@@ -91,7 +91,6 @@ internal sealed class UserRouting(IRouter router, StoreAddressing addressing, Re
             new FailureReport(
                 ProxyFailure.StoreUnreachable, $"it is offline: {decision.Store?.StateDetail} ({decision.Detail})", null)
             { Store = decision.StoreId }),
-        RouteOutcome.NotLoaded => Outcome<RouteDecision>.Failed(ProxyFailure.NoRoute, "nothing was loaded from Consul yet"),
         _ => Outcome<RouteDecision>.Failed(ProxyFailure.NoRoute, decision.Detail),
     };
 }

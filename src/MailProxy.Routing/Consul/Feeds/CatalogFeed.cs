@@ -24,7 +24,7 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
         _service = service;
         _problems = new ServiceProblems(service, context.Logger);
         _vanished = new VanishedStores(service, context.Time, context.Logger);
-        _watch = new BlockingWatch<IReadOnlyList<ServiceHealth>>(this, context.Watch, context.Time, context.Random, context.Logger);
+        _watch = context.WatchRoutes(this);
     }
 
     public string Name => "catalog";
@@ -144,10 +144,13 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
         {
             // If a server has a new address, the sessions at its old address must end. Otherwise the old and the new machine could serve the same user at the
             // same time.
-            var change = next.Values.Any(HasMovedServer) ? RouteChange.Anybody : RouteChange.Nobody;
+            var change = !_loaded || next.Values.Any(HasMovedServer) ? RouteChange.Anybody : RouteChange.Nobody;
             Volatile.Write(ref _known, next);
-            _loaded = true;
+
+            // If publishing fails, the next answer must be published although it brings no change.
+            _loaded = false;
             _context.Router.Publish(view => Apply(view, next), change);
+            _loaded = true;
         }
     }
 

@@ -21,9 +21,20 @@ internal static class FeedProblems
         }
     }
 
+    public static RoutingProblem OfLoad(string name, Exception failure) => failure switch
+    {
+        _ when RoutingProblem.IsOutOfMemory(failure) => RoutingProblem.Of($"{name}: not loaded", failure),
+        ConsulException => RoutingProblem.Other($"{name}: {failure.Message}"),
+        _ => new(RoutingProblemCode.NotLoaded, $"{name}: not loaded: internal error: {failure.Message}"),
+    };
+
     public static IEnumerable<RoutingProblem> Of(string name, WatchStatus status, RoutingProblem? doubt)
     {
-        if (status.Silence is null && status.Problem is { } problem)
+        if (status.LoadFailure is { } failure)
+        {
+            yield return OfLoad(name, failure);
+        }
+        else if (status.Silence is null && status.Problem is { } problem)
         {
             yield return RoutingProblem.Other($"{name}: {problem}");
         }

@@ -15,6 +15,7 @@ internal interface IFeed
     /// <summary>
     /// Takes the routes that were saved before the restart. Consul's first answer is compared with these routes. Call this before <see cref="RunAsync"/>.
     /// </summary>
+    /// <exception cref="InvalidDataException">This feed's part is missing or damaged.</exception>
     void Seed(RoutingSnapshot saved);
 
     /// <summary>Uses what the same feed of a proxy reads, while that is current. Call this before <see cref="RunAsync"/>.</summary>

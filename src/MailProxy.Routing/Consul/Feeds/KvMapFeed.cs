@@ -36,7 +36,7 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         _shared = new SharedFolder<T>(_folder, context.Loss);
         _rewind = new(map.Name, context);
         _reader = new FolderReader<T>(map, _folder, context.Logger);
-        _watch = new BlockingWatch<IReadOnlyList<KvPair>>(this, context.Watch, context.Time, context.Random, context.Logger);
+        _watch = context.WatchRoutes(this);
     }
 
     public string Name => _map.Name;
@@ -60,13 +60,22 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
 
     public void Seed(RoutingSnapshot saved)
     {
-        var values = new Dictionary<string, T>(StringComparer.Ordinal);
-        foreach (var (name, text) in saved.Maps.GetValueOrDefault(_map.Name) ?? [])
+        // Files from before there were locks have none.
+        var texts = saved.Maps.GetValueOrDefault(_map.Name);
+        if (texts is null && Part != ViewParts.None)
         {
-            if (_map.NameProblem(name) is null && _map.Parse(Encoding.UTF8.GetBytes(text), out var value, out _))
+            throw new InvalidDataException($"the {_map.Name} are missing");
+        }
+
+        var values = new Dictionary<string, T>(StringComparer.Ordinal);
+        foreach (var (name, text) in texts ?? [])
+        {
+            if (text is null || _map.NameProblem(name) is not null || !_map.Parse(Encoding.UTF8.GetBytes(text), out var value, out _))
             {
-                values[name] = value;
+                throw new InvalidDataException($"{PrintableText.Of(_folder + name)} is damaged");
             }
+
+            values[name] = value;
         }
 
         _known = new FolderContent<T>(values, saved.Unreadable.GetValueOrDefault(_map.Name) ?? []);
@@ -201,8 +210,11 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         {
             var moved = !_loaded ? RouteChange.Anybody : _map.Moves(changed);
             Volatile.Write(ref _known, next);
-            _loaded = true;
+
+            // If publishing fails, the next answer must be published although it brings no change.
+            _loaded = false;
             _context.Router.Publish(view => Apply(view, next), moved);
+            _loaded = true;
         }
     }
 

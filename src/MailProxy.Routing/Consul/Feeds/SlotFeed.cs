@@ -27,7 +27,7 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
         _key = $"{context.Prefix}/slots";
         _guard = new DisappearanceGuard(Name, context.Consul.Kv, context.Loss, context.Time, context.Logger);
         _rewind = new(Name, context);
-        _watch = new BlockingWatch<KvPair?>(this, context.Watch, context.Time, context.Random, context.Logger);
+        _watch = context.WatchRoutes(this);
     }
 
     public string Name => "slots";
@@ -52,11 +52,18 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
 
     public void Seed(RoutingSnapshot saved)
     {
-        if (saved.Slots is { } value && SlotTableParser.TryParse(Encoding.UTF8.GetBytes(value), out var table, out _))
+        if (saved.Slots is not { } value)
         {
-            _known = table;
-            _rewind.Newest = saved.Indexes.GetValueOrDefault(Name);
+            return;
         }
+
+        if (!SlotTableParser.TryParse(Encoding.UTF8.GetBytes(value), out var table, out var problem))
+        {
+            throw new InvalidDataException($"the slot table is damaged: {problem}");
+        }
+
+        _known = table;
+        _rewind.Newest = saved.Indexes.GetValueOrDefault(Name);
     }
 
     public RoutingView FillIn(RoutingView view) => Apply(view, Volatile.Read(ref _known), null);
@@ -159,8 +166,11 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
         }
 
         Volatile.Write(ref _known, table);
-        (_loaded, _published) = (true, problem);
+
+        // If publishing fails, the next answer must be published although it brings no change.
+        (_loaded, _published) = (false, problem);
         _context.Router.Publish(view => Apply(view, table, problem), RouteChange.Anybody);
+        _loaded = true;
     }
 }
 
@@ -170,4 +180,7 @@ internal sealed record FeedContext(IConsulClient Consul, string Prefix, Router R
 
     /// <summary>Returns false in an operator's command.</summary>
     public Func<bool> IsProxy { get; init; } = () => false;
+
+    /// <summary>Creates the watch of one part of the routes.</summary>
+    public BlockingWatch<T> WatchRoutes<T>(IWatchSource<T> source) => new(source, Watch, Time, Random, Logger) { Routes = Router };
 }

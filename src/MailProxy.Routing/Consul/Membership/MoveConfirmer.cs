@@ -22,7 +22,7 @@ internal sealed class MoveConfirmer : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private volatile Dictionary<string, string> _pending = [];
-    private volatile string? _problem;
+    private volatile RoutingProblem? _problem;
 
     public MoveConfirmer(IConsulClient consul, ConsulKeys keys, string node, IUserPresence presence, Router router, TimeProvider time, ILogger logger)
     {
@@ -33,7 +33,7 @@ internal sealed class MoveConfirmer : IAsyncDisposable
     }
 
     /// <summary>For /readyz: the reason why this proxy cannot confirm moves. Null if the proxy can confirm moves.</summary>
-    public string? Problem => _problem;
+    public RoutingProblem? Problem => _problem;
 
     public async ValueTask DisposeAsync()
     {
@@ -87,9 +87,15 @@ internal sealed class MoveConfirmer : IAsyncDisposable
 
     private async Task<bool> ConfirmAllAsync()
     {
+        // The router announces a change when it resumes.
+        if (_router.IsSuspended)
+        {
+            return true;
+        }
+
         var moves = _pending;
         _confirmed.IntersectWith(moves.Values);
-        string? failure = null;
+        RoutingProblem? failure = null;
         foreach (var some in moves.Where(entry => !_confirmed.Contains(entry.Value) && !_presence.IsPresent(entry.Key)).Chunk(IConsulTxn.MaxOperations / 2))
         {
             try
@@ -98,10 +104,10 @@ internal sealed class MoveConfirmer : IAsyncDisposable
                 await ConfirmAsync([.. some.Where(entry => ConsulKeys.IdProblem(entry.Value) is null)]);
                 _confirmed.UnionWith(some.Select(entry => entry.Value));
             }
-            catch (ConsulException e)
+            catch (Exception e) when (e is ConsulException or OutOfMemoryException)
             {
                 // The problem is logged only once, although the confirmation is retried twice a second.
-                failure = $"moves: this node cannot confirm them, so they wait: {e.Message}";
+                failure = RoutingProblem.Of("moves: this node cannot confirm them, so they wait", e);
                 if (_problem != failure)
                 {
                     _logger.LogWarning(

@@ -143,6 +143,11 @@ internal sealed class ProxyMembership(
         {
             return Failed(e);
         }
+        catch (OutOfMemoryException)
+        {
+            // The session outlasts some failed turns. If this loop ended, the proxy would seem to have lost Consul.
+            return RetryPause;
+        }
     }
 
     // This key outlasts the session, so that commands still know a proxy that has lost Consul (see Roster).

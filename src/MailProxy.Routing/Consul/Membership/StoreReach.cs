@@ -110,7 +110,7 @@ internal sealed class StoreReach(
                    select (pair.Key[keys.Proxies.Length..], report),
             ];
         }
-        catch (ConsulException)
+        catch (Exception exception) when (exception is ConsulException or OutOfMemoryException)
         {
             // The watches of the routes log Consul's failure.
             return null;

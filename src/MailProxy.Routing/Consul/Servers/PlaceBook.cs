@@ -101,8 +101,18 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
                 return;
             }
 
+            var before = (_problem, _isFreeWithoutTable);
             (_problem, _isFreeWithoutTable) = (problem, isFreeWithoutTable);
-            Publish(_tables, RouteChange.Anybody);
+            try
+            {
+                Publish(_tables, RouteChange.Anybody);
+            }
+            catch (OutOfMemoryException)
+            {
+                // Otherwise the caller's next try would find nothing to do.
+                (_problem, _isFreeWithoutTable) = before;
+                throw;
+            }
         }
 
         Changed?.Invoke();

@@ -16,10 +16,10 @@ internal sealed class PlaceConfirmer(PlaceBook book, PlaceMember member, PlaceFi
 
     private readonly Signal _signal = new();
     private volatile bool _isAwaited;
-    private volatile string? _problem;
+    private volatile RoutingProblem? _problem;
 
     /// <summary>For /readyz: the reason why this proxy cannot confirm new tables. Null if the proxy can confirm new tables.</summary>
-    public string? Problem => _problem;
+    public RoutingProblem? Problem => _problem;
 
     /// <summary>
     /// Confirms new tables until it is cancelled. Returns early if this proxy's key in Consul is gone, because the proxy must then write the key again.
@@ -44,14 +44,14 @@ internal sealed class PlaceConfirmer(PlaceBook book, PlaceMember member, PlaceFi
                     _problem = null;
                     pause = _isAwaited ? LookSoon : pause;
                 }
-                catch (Exception exception) when (exception is ConsulException or IOException or UnauthorizedAccessException)
+                catch (Exception exception) when (exception is ConsulException or IOException or UnauthorizedAccessException or OutOfMemoryException)
                 {
                     if (_problem is null)
                     {
                         logger.LogWarning("This node cannot confirm changes of servers, so they wait: {Problem}", exception.Message);
                     }
 
-                    _problem = $"servers: this node cannot confirm changes, so they wait: {exception.Message}";
+                    _problem = RoutingProblem.Of("servers: this node cannot confirm changes, so they wait", exception);
                     pause = RetryPause;
                 }
 

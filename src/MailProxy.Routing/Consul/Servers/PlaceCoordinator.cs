@@ -66,7 +66,7 @@ internal sealed class PlaceCoordinator(
                     {
                         pause = await ActAsync(store, cancellationToken) is { } next && next < pause ? next : pause;
                     }
-                    catch (ConsulException exception)
+                    catch (Exception exception) when (exception is ConsulException or OutOfMemoryException)
                     {
                         // The outage is already reported by the code that watches Consul's keys. Nothing changes here until Consul answers again.
                         logger.LogDebug("Store {Store}: places do not change: {Problem}", store.Id, exception.Message);

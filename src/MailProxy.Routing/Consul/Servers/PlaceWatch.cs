@@ -15,8 +15,7 @@ internal sealed class PlaceWatch : IWatchSource<IReadOnlyList<KvPair>>
     public PlaceWatch(FeedContext context, ConsulKeys keys, PlaceBook book)
     {
         (_consul, _keys, _book) = (context.Consul, keys, book);
-        _watch = new BlockingWatch<IReadOnlyList<KvPair>>(
-            this, context.Watch with { MinInterval = TimeSpan.FromMilliseconds(20) }, context.Time, context.Random, context.Logger);
+        _watch = (context with { Watch = context.Watch with { MinInterval = TimeSpan.FromMilliseconds(20) } }).WatchRoutes(this);
     }
 
     public string Name => "places";

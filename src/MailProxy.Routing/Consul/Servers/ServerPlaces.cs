@@ -33,7 +33,7 @@ internal sealed class ServerPlaces : IAsyncDisposable
     private ServerSilence? _silence;
     private PlaceFile? _file;
     private SavedPeers? _peers;
-    private volatile string? _problem;
+    private volatile RoutingProblem? _problem;
     private volatile string? _doubt;
     private bool _usesSavedTables;
     private bool _isDisposed;
@@ -54,8 +54,18 @@ internal sealed class ServerPlaces : IAsyncDisposable
         where store is not null && known.Value.Table.Serving is not null
         select StandbyState.Of(store, known.Value.Table, _context.Time.GetUtcNow());
 
-    public IEnumerable<string> Problems =>
-        new[] { _problem, _doubt is { } doubt ? $"servers: {doubt}" : null, _confirmer?.Problem, _coordinator?.Problem, _book.Problem }.OfType<string>();
+    public IEnumerable<RoutingProblem> Problems
+    {
+        get
+        {
+            string?[] others = [_doubt is { } doubt ? $"servers: {doubt}" : null, _coordinator?.Problem, _book.Problem];
+            RoutingProblem?[] all = [LoadProblem, _problem, _confirmer?.Problem, .. others.OfType<string>().Select(RoutingProblem.Other)];
+            return all.OfType<RoutingProblem>();
+        }
+    }
+
+    /// <summary>Why Consul's tables could not be loaded, or null.</summary>
+    public RoutingProblem? LoadProblem => _watch.Status.LoadFailure is { } failure ? FeedProblems.OfLoad(_watch.Name, failure) : null;
 
     /// <summary>Asks a peer at its admin API. Returns null if it does not answer.</summary>
     public Func<Uri, CancellationToken, Task<PeerTables?>> AskPeer { get; set; } = (_, _) => Task.FromResult<PeerTables?>(null);
@@ -202,7 +212,7 @@ internal sealed class ServerPlaces : IAsyncDisposable
                 await _member.CheckAsync(stop);
                 await SavePeersAsync(stop);
             }
-            catch (Exception exception) when (exception is ConsulException or IOException or UnauthorizedAccessException)
+            catch (Exception exception) when (exception is ConsulException or IOException or UnauthorizedAccessException or OutOfMemoryException)
             {
                 // The watches report Consul's failure, and the saved routes that of the disk.
                 _context.Logger.LogDebug("The list of proxies was not read or saved: {Problem}", exception.Message);
@@ -271,7 +281,7 @@ internal sealed class ServerPlaces : IAsyncDisposable
                 await _confirmer!.RunAsync(stop);
                 _book.Allow("an operator has removed this proxy ('proxies forget'), and it announces itself again");
             }
-            catch (Exception exception) when (exception is ConsulException or IOException or UnauthorizedAccessException)
+            catch (Exception exception) when (exception is ConsulException or IOException or UnauthorizedAccessException or OutOfMemoryException)
             {
                 Refused(exception, isFirst);
                 isFirst = false;
@@ -293,7 +303,13 @@ internal sealed class ServerPlaces : IAsyncDisposable
             _context.Logger.LogWarning("This node cannot take part in keeping each user on one server: {Problem}", exception.Message);
         }
 
-        _problem = $"servers: this node cannot take part in keeping each user on one server: {exception.Message}";
+        _problem = RoutingProblem.Of("servers: this node cannot take part in keeping each user on one server", exception);
+        var cause = _problem.Code switch
+        {
+            RoutingProblemCode.OutOfMemory => "memory has run out",
+            RoutingProblemCode.NotSaved => "the disk of Routing:LastGood:File cannot be written",
+            _ => "Consul does not answer",
+        };
         if (isDenied)
         {
             _usesSavedTables = false;
@@ -303,15 +319,20 @@ internal sealed class ServerPlaces : IAsyncDisposable
         }
         else if (isFirst && _file?.TryRead(out _) is { } saved)
         {
-            _context.Logger.LogWarning("Consul does not answer: asking the other proxies about the saved tables of users and servers in {File}", _file.Path);
+            if (_problem.Code == RoutingProblemCode.Other)
+            {
+                _context.Logger.LogWarning(
+                    "Consul does not answer: asking the other proxies about the saved tables of users and servers in {File}", _file.Path);
+            }
+
             _member!.Assume();
-            _book.Allow("Consul does not answer, and this proxy asks the others about its saved table of servers");
+            _book.Allow($"{cause}, and this proxy asks the others about its saved table of servers");
             _book.Take(saved);
             _usesSavedTables = true;
         }
         else if (isFirst)
         {
-            _book.Allow("Consul does not answer, and this proxy has no saved table that says which server has which users");
+            _book.Allow($"{cause}, and this proxy has no saved table that says which server has which users");
         }
     }
 

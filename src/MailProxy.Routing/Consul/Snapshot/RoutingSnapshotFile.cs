@@ -27,7 +27,7 @@ internal sealed class RoutingSnapshotFile(string path)
         {
             return false;
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException or OutOfMemoryException)
         {
             problem = exception.Message;
             return false;

@@ -23,20 +23,20 @@ internal sealed class RoutingSnapshotWriter(
     private RoutingView? _written;
     private string? _writtenMark;
     private long _writtenAt;
-    private volatile string? _writeFault;
+    private volatile RoutingProblem? _writeFault;
     private RoutingSnapshot? _seed;
     private volatile bool _isInUse;
 
     public RouteLoss? Loss { private get; init; }
 
     /// <summary>Lists the problems with saving or using the file, for /readyz.</summary>
-    public IEnumerable<string> Problems
+    public IEnumerable<RoutingProblem> Problems
     {
         get
         {
-            if (_isInUse && _seed is { } saved && !feeds.All(feed => feed.Status.IsConfirmed))
+            if (_isInUse && !router.IsSuspended && _seed is { } saved && !feeds.All(feed => feed.Status.IsConfirmed))
             {
-                yield return $"using saved routes of {saved.ConfirmedAt:yyyy-MM-dd HH:mm:ss}Z from {_file.Path} until Consul answers";
+                yield return RoutingProblem.Other($"using saved routes of {saved.ConfirmedAt:yyyy-MM-dd HH:mm:ss}Z from {_file.Path} until Consul answers");
             }
 
             if (_writeFault is { } fault)
@@ -76,12 +76,7 @@ internal sealed class RoutingSnapshotWriter(
         }
         else
         {
-            _seed = saved;
-            Loss?.Mark = saved.Origin;
-            foreach (var feed in feeds)
-            {
-                feed.Seed(saved);
-            }
+            SeedFeeds(saved);
         }
     }
 
@@ -125,39 +120,46 @@ internal sealed class RoutingSnapshotWriter(
         WriteIfDue();
         if (_writeFault is { } fault && File.Exists(_file.Path))
         {
-            throw new IOException($"the change applies, but a restart while Consul is down would undo it, because {fault}");
+            throw new IOException($"the change applies, but a restart while Consul is down would undo it, because {fault.Text}");
+        }
+    }
+
+    // The saved routes are used whole or not at all: without its pin, a user would be sent to an empty mailbox.
+    private void SeedFeeds(RoutingSnapshot saved)
+    {
+        try
+        {
+            Loss?.Mark = saved.Origin;
+            foreach (var feed in feeds)
+            {
+                feed.Seed(saved);
+            }
+
+            _seed = saved;
+        }
+        catch (Exception exception) when (exception is InvalidDataException or OutOfMemoryException)
+        {
+            logger.LogWarning("The saved routes in {File} are not used: {Problem}", _file.Path, exception.Message);
         }
     }
 
     private void WriteChanges()
     {
         var view = router.View;
-        if (view.Loaded != ViewParts.All || feeds.Any(feed => !feed.Status.IsConfirmed || feed.Status.Age > ConfirmedWithin)
+        if (view.Loaded != ViewParts.All || router.IsSuspended || feeds.Any(feed => !feed.Status.IsConfirmed || feed.Status.Age > ConfirmedWithin)
             || (ReferenceEquals(view, _written) && _writtenMark == Loss?.Mark && time.GetElapsedTime(_writtenAt) < ConfirmEvery))
         {
             return;
         }
 
-        var saved = new RoutingSnapshot
-        {
-            Prefix = consul.Prefix,
-            StoreService = consul.StoreServiceName,
-            Datacenter = consul.Datacenter,
-            Origin = _writtenMark = Loss?.Mark,
-            ConfirmedAt = time.GetUtcNow() - feeds.Max(feed => feed.Status.Age),
-        };
-        foreach (var feed in feeds)
-        {
-            feed.Save(saved);
-        }
-
-        (_written, _writtenAt) = (view, time.GetTimestamp());
         try
         {
+            var saved = Collect();
             _file.Write(saved);
+            (_written, _writtenMark, _writtenAt) = (view, saved.Origin, time.GetTimestamp());
             _writeFault = null;
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or OutOfMemoryException)
         {
             if (_writeFault is null)
             {
@@ -165,8 +167,26 @@ internal sealed class RoutingSnapshotWriter(
                     "The routes cannot be saved: {Problem}. After a restart while Consul is away, this node will have old routes or none", exception.Message);
             }
 
-            _writeFault = $"the routes cannot be saved: {exception.Message}";
+            _writeFault = RoutingProblem.Of("the routes cannot be saved", exception);
         }
+    }
+
+    private RoutingSnapshot Collect()
+    {
+        var saved = new RoutingSnapshot
+        {
+            Prefix = consul.Prefix,
+            StoreService = consul.StoreServiceName,
+            Datacenter = consul.Datacenter,
+            Origin = Loss?.Mark,
+            ConfirmedAt = time.GetUtcNow() - feeds.Max(feed => feed.Status.Age),
+        };
+        foreach (var feed in feeds)
+        {
+            feed.Save(saved);
+        }
+
+        return saved;
     }
 
     private async Task OfferAsync(CancellationToken cancellationToken)
@@ -179,6 +199,10 @@ internal sealed class RoutingSnapshotWriter(
         try
         {
             await router.Ready.WaitAsync(keep.After, time, cancellationToken);
+        }
+        catch (TimeoutException) when (router.IsSuspended)
+        {
+            logger.LogWarning("The saved routes in {File} are not used: {Problem}", _file.Path, "Consul has others, which this proxy could not load");
         }
         catch (TimeoutException)
         {

@@ -13,6 +13,9 @@ internal sealed class BlockingWatch<T>(IWatchSource<T> source, WatchOptions opti
 
     public WatchStatus Status { get; } = new(time);
 
+    /// <summary>The router that is suspended while an answer cannot be loaded. Null if the answers are no routes.</summary>
+    public Router? Routes { private get; init; }
+
     /// <summary>Watches until it is cancelled. Never throws.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -20,19 +23,33 @@ internal sealed class BlockingWatch<T>(IWatchSource<T> source, WatchOptions opti
         {
             while (true)
             {
-                var started = time.GetTimestamp();
-                var pause = await TurnAsync(started, cancellationToken);
-                var rest = (source.Interval > options.MinInterval ? source.Interval : options.MinInterval) - time.GetElapsedTime(started);
-                pause = pause > rest ? pause : rest;
-                if (pause > TimeSpan.Zero)
+                try
                 {
-                    await Task.Delay(pause, time, cancellationToken);
+                    await TurnAndPauseAsync(cancellationToken);
+                }
+                catch (OutOfMemoryException e)
+                {
+                    // There was no memory even to report a failure, or to pause.
+                    NoteLoadFailure(e);
+                    cancellationToken.ThrowIfCancellationRequested();
                 }
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             logger.LogDebug("The watch of {Watch} ends", source.Name);
+        }
+    }
+
+    private async Task TurnAndPauseAsync(CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        var pause = await TurnAsync(started, cancellationToken);
+        var rest = (source.Interval > options.MinInterval ? source.Interval : options.MinInterval) - time.GetElapsedTime(started);
+        pause = pause > rest ? pause : rest;
+        if (pause > TimeSpan.Zero)
+        {
+            await Task.Delay(pause, time, cancellationToken);
         }
     }
 
@@ -56,17 +73,41 @@ internal sealed class BlockingWatch<T>(IWatchSource<T> source, WatchOptions opti
 
             _index = verdict == WatchVerdict.Doubted ? 0 : Next(asked, answer.Index, time.GetElapsedTime(started));
             _backoff.Reset();
-            if (Status.Succeeded() is { } outage)
+            var outage = Status.Succeeded();
+            if (Status.LoadFailure is not null)
             {
-                logger.LogInformation("Watch of {Watch}: Consul answers again after {Outage:0.0} s", source.Name, outage.TotalSeconds);
+                Status.LoadFailure = null;
+                Routes?.Resume();
+                logger.LogInformation("Watch of {Watch}: Consul's answer is loaded again", source.Name);
+            }
+            else if (outage is not null)
+            {
+                logger.LogInformation("Watch of {Watch}: Consul answers again after {Outage:0.0} s", source.Name, outage.Value.TotalSeconds);
             }
 
             return verdict == WatchVerdict.Doubted ? options.DoubtInterval : EarlyPause();
         }
         catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
+            var isOfConsul = e is ConsulException { IsTooLarge: false } && !RoutingProblem.IsOutOfMemory(e);
+            if (!isOfConsul)
+            {
+                NoteLoadFailure(e);
+            }
+
             source.FellBehind();
             return Fail(e);
+        }
+    }
+
+    // This allocates nothing, so it works without memory.
+    private void NoteLoadFailure(Exception e)
+    {
+        var isFirst = Status.LoadFailure is null;
+        (Status.LoadFailure, _index) = (e, 0);
+        if (isFirst)
+        {
+            Routes?.Suspend();
         }
     }
 
@@ -99,7 +140,16 @@ internal sealed class BlockingWatch<T>(IWatchSource<T> source, WatchOptions opti
     {
         // A restarted agent may have a lower index than before. A query with the old index would not notice changes for a long time.
         _index = 0;
-        if (e is ConsulException consul)
+        if (Routes is { IsSuspended: true } && Status.LoadFailure == e)
+        {
+            var problem = FeedProblems.OfLoad(source.Name, e);
+            if (Status.Failed(problem.Text, null))
+            {
+                var isBug = e is not ConsulException && problem.Code != RoutingProblemCode.OutOfMemory;
+                logger.LogError(isBug ? e : null, "New logins and mail are deferred until all routes are loaded: {Problem}", problem.Text);
+            }
+        }
+        else if (e is ConsulException consul)
         {
             if (Status.Failed(e.Message, consul.Silence))
             {

@@ -9,6 +9,14 @@ internal sealed class WatchStatus(TimeProvider time)
     private string? _failure;
     private string? _silence;
     private bool _hasAnswer;
+    private volatile Exception? _loadFailure;
+
+    /// <summary>Why the last answer could not be loaded, or null. It stays while Consul is silent, because what is in use is still not what Consul had.</summary>
+    public Exception? LoadFailure
+    {
+        get => _loadFailure;
+        set => _loadFailure = value;
+    }
 
     /// <summary>The time since the last good answer, or since the start if there was no good answer yet.</summary>
     public TimeSpan Age
