@@ -3,7 +3,7 @@ namespace MailProxy.Operations;
 /// <summary>The result of an operation, or a report of its progress. The public properties are the JSON of <c>--json</c> and of the admin API.</summary>
 public abstract record Answer
 {
-    internal virtual int ExitCode => IsGood && Silent.Count == 0 && Unreached is null ? 0 : 1;
+    internal virtual int ExitCode => IsGood && Silent.Count == 0 && Unreached is null && !Losses.Any() ? 0 : 1;
 
     /// <summary>A sentence about the proxies that have missed a change in Consul, or null if none has.</summary>
     internal string? Unreached { get; init; }
@@ -13,13 +13,16 @@ public abstract record Answer
     /// <summary>The proxies that did not answer, so that this answer is incomplete.</summary>
     internal virtual IReadOnlyList<UnansweredProxy> Silent => [];
 
+    /// <summary>A sentence for each gap in the records of the proxies that did answer.</summary>
+    internal virtual IEnumerable<string> Losses => [];
+
     /// <summary>What is written as JSON; null for nothing.</summary>
     internal virtual object? Body => this;
 
     /// <summary>Returns a sentence for each reason why this answer is incomplete.</summary>
-    internal IEnumerable<string> Gaps(bool isChange) => Silent
+    internal IEnumerable<string> Warnings(bool isChange) => Silent
         .Select(proxy => $"{proxy.Node} does not answer, so {(isChange ? "the change may not have reached it" : "this list is incomplete")}: {proxy.Problem}")
-        .Append(Unreached).OfType<string>().Select(ControlCharacters.Escape);
+        .Concat(Losses).Append(Unreached).OfType<string>().Select(ControlCharacters.Escape);
 
     /// <summary>Returns the type of <see cref="Body"/> for a type of answer.</summary>
     internal static Type BodyTypeOf(Type answer) => answer.BaseType is { IsGenericType: true } wrapper ? wrapper.GenericTypeArguments[0] : answer;

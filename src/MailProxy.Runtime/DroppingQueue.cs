@@ -118,6 +118,21 @@ public sealed class DroppingQueue<T> : IDisposable
         }
     }
 
+    /// <summary>Waits for the lines that were added so far, but at most 1 s. Returns true if each is written, or a written line tells of its loss.</summary>
+    public bool TryCatchUp()
+    {
+        lock (_gate)
+        {
+            var last = _added;
+            if (!_isSlow && _done < last)
+            {
+                WaitUntilWritten(last);
+            }
+
+            return _done >= last && _dropped + _droppedBehind == 0;
+        }
+    }
+
     /// <summary>Waits until all lines are written, but at most 2 s.</summary>
     public void Flush()
     {

@@ -77,6 +77,27 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
         Assert.Equal(new StopJobRequest { Job = "0a1b2c3d" }, Assert.Single(api.Changes));
     }
 
+    [Theory]
+    [InlineData("/console/mail", "Search", "The mail history of proxy-1 has a gap")]
+    [InlineData("/console/audit", null, "The audit of proxy-1 has a gap")]
+    [InlineData("/console/mail", null, "proxy-3 does not answer")]
+    [InlineData("/console/users", null, "proxy-3 does not answer")]
+    public async Task What_an_answer_lacks_is_an_alert(string path, string? button, string alert)
+    {
+        var api = new FixedOperations
+        {
+            Gaps = [new("proxy-1", Proxy.History.GapCause.Dropped, null, null, 7, "No space left on device")],
+            Unanswered = [new("proxy-3", "connection refused")],
+        };
+        await using var page = await browser.OpenAsync(api, path);
+        if (button is not null)
+        {
+            await page.Page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
+        }
+
+        await Assertions.Expect(page.Page.GetByRole(AriaRole.Alert).Filter(new() { HasText = alert })).ToBeVisibleAsync();
+    }
+
     [Fact]
     public async Task Mail_is_searched_and_a_user_is_found_by_a_part_of_the_name_and_locked()
     {

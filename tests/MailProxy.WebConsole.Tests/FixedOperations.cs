@@ -51,6 +51,12 @@ internal sealed class FixedOperations : IOperations
     /// <summary>What <c>status</c> finds, or null for the usual two problems.</summary>
     public IReadOnlyList<ClusterProblem>? Problems { get; set; }
 
+    /// <summary>The gaps of the mail history and of the audit.</summary>
+    public IReadOnlyList<NodeGap> Gaps { get; set; } = [];
+
+    /// <summary>The proxies that do not tell their senders and users.</summary>
+    public IReadOnlyList<UnansweredProxy> Unanswered { get; set; } = [];
+
     public MailRequest? LastSearch { get; private set; }
 
     public AdminRole RoleOf(ClaimsPrincipal who) => who.IsInRole(nameof(AdminRole.Operator)) ? AdminRole.Operator : AdminRole.Reader;
@@ -78,10 +84,13 @@ internal sealed class FixedOperations : IOperations
             LocksRequest => new LocksAnswer(IsEmpty ? [] : [new("@old.example", "by ann at 03:00: unpaid", []), new(LongName, "by ann at 03:10", ["proxy-2"])], []),
             PinsRequest => new PinsAnswer(
                 IsEmpty ? 0 : 1, new Dictionary<string, int>(), new Dictionary<string, int>(), IsEmpty ? [] : [new(LongName, "store-2", "plain", null, null)]),
-            SendersRequest => new SendersAnswer(IsEmpty ? [] : [new(LongName, 412, Then, Then, "2001:db8:1234:5678:9abc:def0:1234:5678", "4479", true)], []),
-            AuditRequest => new AuditAnswer(IsEmpty ? [] : [new(Then, "proxy-1", "Ann (web console)", "192.0.2.1", $"user lock {LongName}", "done")], []),
+            SendersRequest => new SendersAnswer(IsEmpty ? [] : [new(LongName, 412, Then, Then, "2001:db8:1234:5678:9abc:def0:1234:5678", "4479", true)], Unanswered),
+            AuditRequest => new AuditAnswer(IsEmpty ? [] : [new(Then, "proxy-1", "Ann (web console)", "192.0.2.1", $"user lock {LongName}", "done")], [])
+            {
+                Gaps = Gaps,
+            },
             FindUsersRequest find => Find([.. new[] { "alice@example.org", LongName }.Where(name => name.Contains(find.Part, StringComparison.Ordinal))]),
-            MailRequest mail => Search(LastSearch = mail),
+            MailRequest mail => Search(LastSearch = mail) with { Gaps = Gaps },
             WhyRequest why => Why(why.User),
             Operations.Locating.LocateRequest locate => Locate(locate.User!, report),
             TraceRequest => Trace(report),
@@ -89,8 +98,8 @@ internal sealed class FixedOperations : IOperations
         };
     }
 
-    private static FoundUsers Find(string[] names) =>
-        new(names, false, []) { Details = [.. names.Select(name => new UserLine(name, "store-1", name == LongName ? "locked" : "active"))] };
+    private FoundUsers Find(string[] names) =>
+        new(names, false, Unanswered) { Details = [.. names.Select(name => new UserLine(name, "store-1", name == LongName ? "locked" : "active"))] };
 
     private static MailAnswer Search(MailRequest mail) => new(
         [

@@ -1,4 +1,5 @@
 using System.Text;
+using MailProxy.Proxy.History;
 
 namespace MailProxy.Operations.Audit;
 
@@ -6,13 +7,45 @@ namespace MailProxy.Operations.Audit;
 /// <param name="largestFile">In octets. The default is about 40,000 lines.</param>
 internal sealed class AuditFile(string path, long largestFile = 8_000_000)
 {
-    /// <summary>Returns the lines of the last two files, the oldest first. A line that a crash has damaged is left out.</summary>
+    /// <summary>For <see cref="UnsavedMark"/>.</summary>
+    public string MarkPrefix => $"{path}.unsaved-";
+
+    /// <summary>Returns the lines of the last two files, the oldest first. A gap stands for damaged lines, and for older files.</summary>
+    /// <param name="now">The end of a gap that no line follows.</param>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public IEnumerable<AuditLine> Read() =>
-        new[] { $"{path}.{LastNumber()}", path }.Where(File.Exists).SelectMany(File.ReadLines).Select(Parse).OfType<AuditLine>();
+    public IEnumerable<AuditLine> Read(string node, DateTimeOffset now)
+    {
+        var number = LastNumber();
+        var gap = number > 1 ? new RecordGap(GapCause.NotSearched, null, null) { Detail = $"{Path.GetFileName(path)}.{number - 1}" } : null;
+        DateTimeOffset? last = null;
+        foreach (var file in new[] { $"{path}.{number}", path }.Where(File.Exists))
+        {
+            foreach (var line in File.ReadLines(file).Select(Parse))
+            {
+                if (line is null)
+                {
+                    gap ??= new(GapCause.Damaged, last, null) { Detail = Path.GetFileName(file) };
+                    continue;
+                }
+
+                if (gap is not null)
+                {
+                    yield return AuditLine.Of(gap with { Until = line.Time }, node, line.Time);
+                }
+
+                (gap, last) = (null, line.Time);
+                yield return line;
+            }
+        }
+
+        if (gap is not null)
+        {
+            yield return AuditLine.Of(gap with { Until = now }, node, now);
+        }
+    }
 
     /// <summary>When this returns, the lines survive a crash.</summary>
-    /// <exception cref="IOException">The lines were not written.</exception>
+    /// <exception cref="IOException">None of the lines was written.</exception>
     public void Append(IEnumerable<AuditLine> lines)
     {
         System.IO.Directory.CreateDirectory(Path.GetDirectoryName(path)!);
@@ -21,7 +54,7 @@ internal sealed class AuditFile(string path, long largestFile = 8_000_000)
             File.Move(path, $"{path}.{LastNumber() + 1}");
         }
 
-        var how = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.ReadWrite, Share = FileShare.ReadWrite };
+        var how = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.ReadWrite, Share = FileShare.ReadWrite, BufferSize = 0 };
         if (!OperatingSystem.IsWindows())
         {
             how.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -38,15 +71,24 @@ internal sealed class AuditFile(string path, long largestFile = 8_000_000)
             }
         }
 
-        file.Write(Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => JsonSerializer.Serialize(line, OperationJson.Line) + "\n"))));
-        file.Flush(flushToDisk: true);
+        var end = file.Length;
+        try
+        {
+            file.Write(Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => JsonSerializer.Serialize(line, OperationJson.Line) + "\n"))));
+            file.Flush(flushToDisk: true);
+        }
+        catch (IOException)
+        {
+            // All of the lines are written again later.
+            file.SetLength(end);
+            throw;
+        }
     }
 
     private int LastNumber()
     {
-        var folder = new DirectoryInfo(Path.GetDirectoryName(path)!);
         var last = 0;
-        foreach (var file in folder.Exists ? folder.GetFiles($"{Path.GetFileName(path)}.*") : [])
+        foreach (var file in Siblings())
         {
             if (int.TryParse(file.Extension.TrimStart('.'), NumberStyles.None, CultureInfo.InvariantCulture, out var number))
             {
@@ -57,12 +99,25 @@ internal sealed class AuditFile(string path, long largestFile = 8_000_000)
         return last;
     }
 
+    // Directory.Exists would also be false for a folder that the proxy may not read.
+    private FileInfo[] Siblings()
+    {
+        try
+        {
+            return new DirectoryInfo(Path.GetDirectoryName(path)!).GetFiles($"{Path.GetFileName(path)}.*");
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
     private static AuditLine? Parse(string text)
     {
         try
         {
             var line = JsonSerializer.Deserialize<AuditLine>(text, OperationJson.Line);
-            return line is { Node: not null, Operator: not null, Command: not null, Result: not null } ? line : null;
+            return line is { Node: not null, Operator: not null, Command: not null, Result: not null, Gap: null or { Detail: not null } } ? line : null;
         }
         catch (JsonException)
         {

@@ -1,3 +1,5 @@
+using MailProxy.Operations.Mail;
+
 namespace MailProxy.Operations.Audit;
 
 /// <summary><c>mailproxy audit</c>, and the audit lines of commands in a terminal.</summary>
@@ -5,9 +7,15 @@ internal static class AuditOperations
 {
     public static async Task<AuditAnswer> ReadAsync(OperationCall call, AuditRequest request)
     {
+        var stopped = StoppedProxies.ListAsync(call);
         var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.Audit.With(new($"{request.Limit}")), call.Stop);
-        var lines = answers.Values().SelectMany(lines => lines).OrderBy(line => line.Time).TakeLast(request.Limit);
-        return new([.. lines.Select(line => call.IsReader ? line.ForReader() : line)], answers.Unanswered());
+        var newest = AuditLine.Newest(answers.Values().SelectMany(lines => lines).OrderBy(line => line.Time), request.Limit);
+        var lines = newest.Where(line => line.Gap is null).Select(line => call.IsReader ? line.ForReader() : line).ToList();
+        DateTimeOffset? since = lines.Count == request.Limit ? lines[0].Time : null;
+        return new(lines, [.. answers.Unanswered(), .. (await stopped).RunningAfter(since)])
+        {
+            Gaps = [.. newest.Where(line => line.Gap is not null).Select(line => NodeGap.Of(line.Node, line.Gap!))],
+        };
     }
 
     /// <summary>

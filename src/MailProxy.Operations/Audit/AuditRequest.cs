@@ -1,4 +1,5 @@
 using MailProxy.Operations.Diagnostics;
+using MailProxy.Operations.Mail;
 
 namespace MailProxy.Operations.Audit;
 
@@ -11,7 +12,12 @@ public sealed record AuditRequest : Request<AuditAnswer>
 /// <param name="Lines">The oldest first.</param>
 public sealed record AuditAnswer(IReadOnlyList<AuditLine> Lines, IReadOnlyList<UnansweredProxy> Unanswered) : Answer
 {
+    /// <summary>The times among these lines for which a node may lack lines.</summary>
+    public IReadOnlyList<NodeGap> Gaps { get; init; } = [];
+
     internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
+
+    internal override IEnumerable<string> Losses => Gaps.Select(gap => gap.ToText("audit", TimeZoneInfo.Utc));
 
     internal override string ToText()
     {

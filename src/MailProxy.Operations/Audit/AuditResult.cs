@@ -22,7 +22,7 @@ internal static class AuditResult
             return $"{(isInterrupted ? Interrupted : "failed")}: {FirstLine(lastReport?.ToText())}";
         }
 
-        return answer.IsGood ? $"done in part: {string.Join(' ', answer.Gaps(isChange: true))}" : $"exit code 1: {FirstLine(answer.ToText())}";
+        return answer.IsGood ? $"done in part: {string.Join(' ', answer.Warnings(isChange: true))}" : $"exit code 1: {FirstLine(answer.ToText())}";
     }
 
     public static string Of(Exception failure, bool isInterrupted) => isInterrupted ? Interrupted : $"failed: {FirstLine(failure.Message)}";

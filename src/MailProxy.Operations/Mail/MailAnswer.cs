@@ -16,9 +16,14 @@ public sealed record MailAnswer(IReadOnlyList<MailLine> Mail, bool HasMore, IRea
     /// <summary>The refusals of that time that no search finds. They came in floods, and were for no known user.</summary>
     public long LeftOut { get; init; }
 
+    /// <summary>The parts of that time for which a proxy cannot tell what mail it has seen.</summary>
+    public IReadOnlyList<NodeGap> Gaps { get; init; } = [];
+
     internal TimeZoneInfo Zone { get; init; } = TimeZoneInfo.Utc;
 
     internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
+
+    internal override IEnumerable<string> Losses => Gaps.Select(gap => gap.ToText("mail history", Zone));
 
     /// <summary>Says what was searched, and what the search cannot show.</summary>
     internal IEnumerable<string> Remarks()
@@ -38,7 +43,10 @@ public sealed record MailAnswer(IReadOnlyList<MailLine> Mail, bool HasMore, IRea
 
     internal override string ToText()
     {
-        List<string> lines = Mail.Count == 0 ? ["No mail was found. Proxies that do not run were not searched."] : [.. Rows()];
+        var nothing = ExitCode == 0
+            ? "No mail was found. Proxies that were removed from the cluster were not searched."
+            : "No mail was found, but the search is incomplete: there may have been some.";
+        List<string> lines = Mail.Count == 0 ? [nothing] : [.. Rows()];
         if (HasMore)
         {
             lines.Add("There may be more: give --until or a higher --limit.");
@@ -87,10 +95,14 @@ public sealed record HistoryReach(string Node, bool HasHistory, DateTimeOffset? 
     /// <summary>By how much the proxy's clock is ahead; negative if it is behind. Null unless it is off.</summary>
     public double? ClockSeconds { get; init; }
 
+    /// <summary>False if the proxy's version does not know whether its history has gaps.</summary>
+    public bool KnowsGaps { get; init; } = true;
+
     internal string ToText(TimeZoneInfo zone)
     {
         var reach = !HasHistory ? $"{Node} keeps no history: it has no History:Folder."
             : KnownSince is { } since ? $"{Node} knows the mail since {OperatorZone.Format(since, zone)}." : $"{Node} knows no mail yet.";
+        reach = KnowsGaps ? reach : $"{reach} Its version cannot tell whether its history has gaps.";
         return ClockSeconds is { } off ? $"{reach} Its clock is {Status.ClockOffsets.Describe(off)}, and so are its times." : reach;
     }
 }

@@ -18,6 +18,7 @@ internal static class MailOperations
         var query = new HistoryQuery(
             $"{request.Limit}", request.To, request.From, request.MessageId, TextOf(range.Since), TextOf(range.Until), PrintableText.Of(call.Operator),
             request.Fate.Count == 0 ? null : string.Join(',', request.Fate), request.Store, request.Client);
+        var stopped = StoppedProxies.ListAsync(call);
         var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.Mail.With(query), call.Stop);
         var ended = call.Cluster.Time.GetUtcNow();
         var told = answers.Where(answer => answer.Value is not null).Select(answer => (answer.Proxy.Node, answer.Value!.Found, answer.Value.Now)).ToList();
@@ -28,12 +29,17 @@ internal static class MailOperations
             .OrderBy(line => line.Record.Time).ToList();
         return new(
             [.. lines.TakeLast(request.Limit)], lines.Count > request.Limit || told.Exists(one => one.Found is { HasMore: true }),
-            told.ConvertAll(one => new HistoryReach(one.Node, one.Found is not null, one.Found?.KnownSince) { ClockSeconds = ClockOf(one.Now) }),
-            answers.Unanswered())
+            told.ConvertAll(one => new HistoryReach(one.Node, one.Found is not null, one.Found?.KnownSince)
+            {
+                ClockSeconds = ClockOf(one.Now),
+                KnowsGaps = one.Found is not { Gaps: null },
+            }),
+            [.. answers.Unanswered(), .. (await stopped).RunningAfter(range.Since)])
         {
             Since = range.Since?.ToUniversalTime(),
             Until = range.Until?.ToUniversalTime(),
             LeftOut = told.Sum(one => one.Found?.LeftOut ?? 0),
+            Gaps = [.. answers.SelectMany(GapsOf)],
             Zone = zone,
         };
 
@@ -57,6 +63,18 @@ internal static class MailOperations
         var query = new LimitQuery($"{Math.Min(SendersRequest.Most, request.Limit * 5)}");
         var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.Senders.With(query), call.Stop);
         return new([.. SendersAnswer.Add(answers.Values().SelectMany(lines => lines)).Take(request.Limit)], answers.Unanswered());
+    }
+
+    internal static IEnumerable<NodeGap> GapsOf(NodeAnswer<NodeMail> answer)
+    {
+        IEnumerable<RecordGap> gaps = answer.Value switch
+        {
+            null => [],
+            { Found: { } found } => found.Gaps ?? [],
+            var node when node.TakesMail ?? !answer.Proxy.ServesNobody => [new(GapCause.NotKept, null, null) { Detail = "set History:Folder" }],
+            _ => [],
+        };
+        return gaps.Select(gap => NodeGap.Of(answer.Proxy.Node, gap));
     }
 
     private static string? TextOf(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);

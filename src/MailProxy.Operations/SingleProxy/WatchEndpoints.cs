@@ -87,7 +87,7 @@ internal sealed class WatchEndpoints(NodeWatch watch, AuditTrail audit, ILogger 
         logger.LogInformation("Audit: {Operator} at {Client} searched this proxy's mail history: {Query}", who, client, words);
         await audit.AddAsync(who, client, $"{AuditLine.Search} {words}".TrimEnd(), "searched here");
         var found = Node.History is { } history ? await Task.Run(() => history.Search(query), context.RequestAborted) : null;
-        return new NodeMail(found) { Now = Node.Time.GetUtcNow() };
+        return new NodeMail(found) { Now = Node.Time.GetUtcNow(), TakesMail = Node.TakesMail() };
     }
 }
 
@@ -102,4 +102,7 @@ internal sealed record NodeMail(FoundMail? Found)
 {
     /// <summary>The proxy's clock. Null from older proxies.</summary>
     public DateTimeOffset? Now { get; init; }
+
+    /// <summary>False if the proxy has no listener for SMTP or LMTP, and so needs no history. Null from older proxies.</summary>
+    public bool? TakesMail { get; init; }
 }

@@ -54,10 +54,14 @@ internal static class UserOperations
             return found;
         }
 
-        // Any one proxy with fresh routes can tell. An older one does not know the request.
+        // Any one proxy with fresh routes can tell.
         var one = answers.Where(answer => answer.Value is not null).Select(answer => answer.Proxy).OrderBy(proxy => proxy.HasLostConsul).Take(1);
         var states = await call.Cluster.Proxies.AskEachAsync(one, ProxyRequests.UserStates.With(new(shown)), call.Stop);
-        return found with { Details = states.Values() is [var lines] ? lines : shown.ConvertAll(user => new UserLine(user, null, null)) };
+        return found with
+        {
+            Details = states.Values() is [var lines] ? lines : shown.ConvertAll(user => new UserLine(user, null, null)),
+            Unanswered = [.. found.Unanswered, .. states.Unanswered()],
+        };
     }
 
     /// <summary>Lets mail for the users whom the directory has lost bounce.</summary>

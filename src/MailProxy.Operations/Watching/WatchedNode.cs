@@ -19,6 +19,9 @@ internal sealed record WatchedNode(string Name, ProxyNode Proxy, IDirectoryProvi
     /// <summary>Returns false for a node without listeners for users.</summary>
     public Func<bool> ServesUsers { get; init; } = () => true;
 
+    /// <summary>Returns false for a node without listeners for SMTP or LMTP.</summary>
+    public Func<bool> TakesMail { get; init; } = () => true;
+
     public required IReadOnlyList<IReadinessCheck> Checks { get; init; }
 
     /// <summary>Returns, for each kind of record, how many lines were dropped lately.</summary>

@@ -8,7 +8,9 @@ internal static class HistoryLine
     // An address has at most 320 octets (RFC 5321 4.5.3.1). Longer answers and ids are cut.
     private const int LongestField = 400;
 
-    // No field of a record has a control character, so no sender can forge this.
+    // No field of a record has a control character, so no sender can forge these.
+    private const string GapMark = "\u0018";
+
     private static ReadOnlySpan<byte> LeftOutMark => "\t\u0015\t"u8;
 
     public static void Write(IBufferWriter<byte> output, MailRecord record)
@@ -36,22 +38,42 @@ internal static class HistoryLine
         Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{count}\n"), output);
     }
 
-    /// <summary>Adds up those lines.</summary>
-    public static long CountLeftOut(ReadOnlySpan<byte> lines, MailQuery query)
+    /// <summary>Returns the count of such a line, or null for another line.</summary>
+    public static long? ReadLeftOut(ReadOnlySpan<byte> line) => line.IndexOf(LeftOutMark) is >= 0 and var at
+        && int.TryParse(line[(at + LeftOutMark.Length)..], NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : null;
+
+    /// <summary>Writes a gap that has ended: its end, the mark, its cause, beginning, count and detail. Older versions skip this line too.</summary>
+    public static void WriteGap(IBufferWriter<byte> output, RecordGap gap)
     {
-        var sum = 0L;
-        while (lines.IndexOf(LeftOutMark) is >= 0 and var at)
+        var (from, until) = (gap.From?.ToUnixTimeMilliseconds(), gap.Until!.Value.ToUnixTimeMilliseconds());
+        Encoding.UTF8.GetBytes(
+            string.Create(CultureInfo.InvariantCulture, $"{until}\t{GapMark}\t{(int)gap.Cause}\t{from}\t{gap.Count}\t{FieldOf(gap.Detail)}\n"), output);
+    }
+
+    /// <summary>Returns null for another line.</summary>
+    public static RecordGap? ReadGap(ReadOnlySpan<byte> line)
+    {
+        if (TimeOf(line) is not { } until || Encoding.UTF8.GetString(line).Split('\t') is not [_, GapMark, var cause, var from, var count, var detail]
+            || NumberOf(cause) is not (< int.MaxValue and var code) || !Enum.IsDefined((GapCause)code))
         {
-            var line = lines[(lines[..at].LastIndexOf((byte)'\n') + 1)..];
-            lines = lines[(at + LeftOutMark.Length)..];
-            if (TimeOf(line) is { } time && query.Includes(time) && lines.IndexOf((byte)'\n') is > 0 and var end
-                && int.TryParse(lines[..end], NumberStyles.None, CultureInfo.InvariantCulture, out var count))
-            {
-                sum += count;
-            }
+            return null;
         }
 
-        return sum;
+        DateTimeOffset? beginning = NumberOf(from) is { } at ? DateTimeOffset.FromUnixTimeMilliseconds(at) : null;
+        return new((GapCause)code, beginning, until) { Count = NumberOf(count), Detail = detail };
+    }
+
+    /// <summary>True if <see cref="Read"/> gives a record. This allocates nothing, because a search asks it of each line.</summary>
+    public static bool IsRecord(ReadOnlySpan<byte> line)
+    {
+        // After a power failure, a block of a file may be zeros.
+        if (line.Count((byte)'\t') != Fields - 1 || line.Contains((byte)0) || TimeOf(line) is null)
+        {
+            return false;
+        }
+
+        var rest = line[(line.IndexOf((byte)'\t') + 1)..];
+        return int.TryParse(rest[..rest.IndexOf((byte)'\t')], NumberStyles.None, CultureInfo.InvariantCulture, out var fate) && Enum.IsDefined((MailFate)fate);
     }
 
     /// <summary>Returns a text as the history has it.</summary>
@@ -62,13 +84,23 @@ internal static class HistoryLine
     }
 
     /// <summary>Returns null for a line that a crash has damaged.</summary>
-    public static MailRecord? Read(ReadOnlySpan<byte> line) =>
-        TimeOf(line) is { } time && Encoding.UTF8.GetString(line).Split('\t') is { Length: Fields } field
-        && int.TryParse(field[1], NumberStyles.None, CultureInfo.InvariantCulture, out var fate) && Enum.IsDefined((MailFate)fate)
-            ? new(time, (MailFate)fate, field[2], field[3], field[4], field[5], field[6], field[7], field[8], field[9], field[10], field[11], field[12])
-            : null;
+    public static MailRecord? Read(ReadOnlySpan<byte> line)
+    {
+        if (!IsRecord(line))
+        {
+            return null;
+        }
+
+        var field = Encoding.UTF8.GetString(line).Split('\t');
+        var (time, fate) = (TimeOf(line)!.Value, (MailFate)int.Parse(field[1], CultureInfo.InvariantCulture));
+        return new(time, fate, field[2], field[3], field[4], field[5], field[6], field[7], field[8], field[9], field[10], field[11], field[12]);
+    }
 
     public static DateTimeOffset? TimeOf(ReadOnlySpan<byte> line) =>
         line.IndexOf((byte)'\t') is > 0 and <= 14 and var end && long.TryParse(line[..end], NumberStyles.None, CultureInfo.InvariantCulture, out var at)
             ? DateTimeOffset.FromUnixTimeMilliseconds(at) : null;
+
+    // Any number of 14 digits is a valid time.
+    private static long? NumberOf(string text) =>
+        text.Length <= 14 && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

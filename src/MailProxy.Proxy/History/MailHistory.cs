@@ -13,11 +13,9 @@ public sealed class MailHistory : IDisposable
 
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(100);
 
-    // A command waits 5 s for a proxy's answer.
-    private static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(3);
-
     private readonly HistoryFiles _files;
-    private readonly DroppingQueue<Entry> _queue;
+    private readonly HistoryOutput _output;
+    private readonly DroppingQueue<HistoryEntry> _queue;
     private readonly TimeProvider _time;
     private readonly ITimer _counting;
     private long _leftOut;
@@ -25,7 +23,14 @@ public sealed class MailHistory : IDisposable
     public MailHistory(HistoryOptions options, string node, TimeProvider time)
     {
         (_files, _time) = (new(options, node), time);
-        _queue = new("mail history", new Lines(_files), MostWaiting, Portion, Gathering);
+        _output = new(_files, time);
+        var gap = _output.Open();
+        _queue = new("mail history", _output, MostWaiting, Portion, Gathering);
+        if (gap is not null)
+        {
+            _queue.TryAdd(new(gap.Until!.Value, Gap: gap));
+        }
+
         _counting = time.CreateTimer(_ => WriteLeftOut(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -35,7 +40,7 @@ public sealed class MailHistory : IDisposable
     /// <summary>The number of records dropped in the latest trouble, if it ended less than 15 minutes ago.</summary>
     public long DroppedLately => _queue.DroppedLately;
 
-    public void Add(MailRecord record) => _queue.TryAdd(new(record, record.Time, 0));
+    public void Add(MailRecord record) => _queue.TryAdd(new(record.Time, record));
 
     /// <summary>Counts a refusal that gets no record.</summary>
     public void LeaveOut()
@@ -54,30 +59,23 @@ public sealed class MailHistory : IDisposable
     }
 
     /// <summary>Reads the files, the newest first, and so blocks.</summary>
-    /// <exception cref="IOException">A file cannot be read.</exception>
+    /// <exception cref="IOException">The folder cannot be read.</exception>
     public FoundMail Search(MailQuery query)
     {
-        query = query.Plain();
-        var leftOut = query.Includes(_time.GetUtcNow()) ? Volatile.Read(ref _leftOut) : 0;
-        var (found, began, buffer) = (new List<MailRecord>(), _time.GetTimestamp(), GC.AllocateUninitializedArray<byte>(HistoryFiles.LargestFile));
-        var needle = Encoding.UTF8.GetBytes(new[] { query.MessageId, query.To, query.From }.OrderBy(text => text?[0] == '@')
-            .FirstOrDefault(text => text is not (null or MailQuery.Bounces)) ?? "\t");
-        var (files, reached) = (_files.List().ConvertAll(one => one.File), (DateTimeOffset?)null);
-        foreach (var file in files.Where(file => !(file.LastWriteTimeUtc.AddMinutes(1) < query.Since)).TakeWhile(_ => found.Count <= query.Limit))
-        {
-            if (_time.GetElapsedTime(began) > LongestSearch)
-            {
-                return new(found, reached, HasMore: true) { LeftOut = leftOut };
-            }
+        var began = _time.GetTimestamp();
+        var isWritten = _queue.TryCatchUp();
+        var uncounted = query.Includes(_time.GetUtcNow()) ? Volatile.Read(ref _leftOut) : 0;
 
-            var lines = Read(file, buffer);
-            Search(lines, needle, query, found);
-            leftOut += HistoryLine.CountLeftOut(lines, query);
-            reached = HistoryLine.TimeOf(lines) ?? reached;
+        // This is read before the files, because the queue may go on meanwhile.
+        var writtenUntil = _output.WrittenUntil;
+        var search = new HistorySearch(_files, query);
+        if (!isWritten)
+        {
+            search.Add(new(GapCause.Unwritten, writtenUntil, null) { Detail = _queue.Trouble.Problem ?? "" });
         }
 
-        var oldest = Enumerable.Reverse(files).Select(file => HistoryLine.TimeOf(Read(file, buffer.AsSpan(0, 16)))).FirstOrDefault(time => time is not null);
-        return new([.. found.Take(query.Limit)], oldest, found.Count > query.Limit) { LeftOut = leftOut };
+        var found = search.Run(_time, began);
+        return found with { LeftOut = found.LeftOut + uncounted };
     }
 
     public void Dispose()
@@ -85,86 +83,19 @@ public sealed class MailHistory : IDisposable
         _counting.Dispose();
         WriteLeftOut();
         _queue.Dispose();
+        if (_queue.TryCatchUp())
+        {
+            _output.MarkComplete();
+        }
+
+        _output.Dispose();
     }
 
     private void WriteLeftOut()
     {
         if (Interlocked.Exchange(ref _leftOut, 0) is > 0 and var count)
         {
-            _queue.TryAdd(new(null, _time.GetUtcNow(), count));
-        }
-    }
-
-    private static void Search(ReadOnlySpan<byte> lines, byte[] needle, MailQuery query, List<MailRecord> found)
-    {
-        lines = lines[..(lines.LastIndexOf((byte)'\n') + 1)];
-        while (found.Count <= query.Limit && lines.LastIndexOf(needle) is >= 0 and var at)
-        {
-            var start = lines[..at].LastIndexOf((byte)'\n') + 1;
-            var line = lines[start..(at + lines[at..].IndexOf((byte)'\n'))];
-            if (HistoryLine.TimeOf(line) is { } time && query.Includes(time) && HistoryLine.Read(line) is { } record && query.Matches(record))
-            {
-                found.Add(record);
-            }
-
-            lines = lines[..start];
-        }
-    }
-
-    private static Span<byte> Read(FileInfo file, Span<byte> buffer)
-    {
-        try
-        {
-            using var stream = new FileStream(file.FullName, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
-            return buffer[..stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false)];
-        }
-        catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
-        {
-            // The file was the oldest, and has just made room.
-            return [];
-        }
-    }
-
-    /// <param name="Record">Null for a line that only counts refusals.</param>
-    private readonly record struct Entry(MailRecord? Record, DateTimeOffset Time, long LeftOut);
-
-    private sealed class Lines(HistoryFiles files) : ILineOutput<Entry>
-    {
-        private readonly ArrayBufferWriter<byte> _batch = new();
-
-        public void Add(Entry line)
-        {
-            if (line.Record is { } record)
-            {
-                HistoryLine.Write(_batch, record);
-            }
-            else
-            {
-                HistoryLine.WriteLeftOut(_batch, line.Time, line.LeftOut);
-            }
-        }
-
-        public void AddGap(long count, string? problem)
-        {
-            // The gap is told by DroppedLately, and the log still has these recipients.
-        }
-
-        public string? Flush()
-        {
-            try
-            {
-                if (_batch.WrittenCount > 0)
-                {
-                    files.Append(_batch.WrittenSpan);
-                    _batch.ResetWrittenCount();
-                }
-
-                return null;
-            }
-            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-            {
-                return exception.Message;
-            }
+            _queue.TryAdd(new(_time.GetUtcNow(), LeftOut: count));
         }
     }
 }

@@ -28,6 +28,8 @@ public sealed record MailQuery(string? To, string? From, string? MessageId, Date
 
     internal bool Includes(DateTimeOffset time) => !(time < Since || time > Until);
 
+    internal bool Overlaps(RecordGap gap) => !(gap.Until < Since || gap.From > Until);
+
     internal bool Matches(MailRecord record) =>
         (To is null || Is(record.Recipient, To) || Is(record.Mailbox, To)) && (From is null || Is(record.Sender, From) || Is(record.User, From)
             || (From == Bounces && record.Sender.Length == 0))
@@ -47,4 +49,7 @@ public sealed record FoundMail(IReadOnlyList<MailRecord> Records, DateTimeOffset
 {
     /// <summary>The number of refusals in the searched time that have no record, because they were part of a flood.</summary>
     public long LeftOut { get; init; }
+
+    /// <summary>The gaps in the searched time, the oldest first. Null from version 1.2.0, which does not know them.</summary>
+    public IReadOnlyList<RecordGap>? Gaps { get; init; }
 }

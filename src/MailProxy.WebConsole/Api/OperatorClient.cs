@@ -61,7 +61,7 @@ public sealed class OperatorClient(IOperations operations, SharedAnswers shared,
             yield return answer;
         }
 
-        if (answer.Gaps(isChange: OperationTable.For(request).Effect == Effect.Changes).ToList() is [_, ..] gaps)
+        if (answer.Warnings(isChange: OperationTable.For(request).Effect == Effect.Changes).ToList() is [_, ..] gaps)
         {
             throw new OperationException(string.Join(' ', gaps));
         }

@@ -31,7 +31,7 @@ internal sealed class AnswerPrinter(Operation operation, bool isJson, TextWriter
         {
             var answer = await running;
             Print(answer);
-            foreach (var gap in answer.Gaps(isChange: operation.Effect == Effect.Changes))
+            foreach (var gap in answer.Warnings(isChange: operation.Effect == Effect.Changes))
             {
                 await errors.WriteLineAsync(gap);
             }

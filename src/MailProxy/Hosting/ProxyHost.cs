@@ -37,7 +37,7 @@ internal sealed class ProxyHost : INode
         // The health checks and the admin API start first, so that they can tell why the node is not ready yet.
         _http = parts.Add(ProxyHttp.Create(_core, _state), (http, stop) => http.StartAsync(stop), isEarly: true);
         ProxyWatches.AddForAccounts(parts, _core, _http);
-        var audit = access is null ? null : CreateAudit(config, config.Admin.CommandFile ?? source?.File, time);
+        var audit = access is null ? null : parts.Add(CreateAudit(config, config.Admin.CommandFile ?? source?.File, time));
         var watch = ProxyWatches.AddForTraffic(parts, _core, _state, access, audit);
         if (access is not null && audit is not null)
         {

@@ -37,6 +37,7 @@ internal static class ProxyWatches
             Audit = audit,
             Settings = settings.Read,
             ServesUsers = () => state.HasListeners,
+            TakesMail = () => state.Reload.Running.Listeners.Any(one => one.Protocol is MailProtocol.Mx or MailProtocol.Lmtp or MailProtocol.Submission),
             Checks = state.Checks,
             Dropped = () => DroppedLines(core),
             DirectoryOptions = () => state.Reload.Running.Directory,

@@ -34,12 +34,13 @@ public sealed class MailSearchTests
         Assert.Equal(3, (await FindAsync(proxy, "from=me@example.net")).Count);
         Assert.Single(await FindAsync(proxy, "from=%3C%3E"));
         Assert.Single(await FindAsync(proxy, "to=alice"));
-        Assert.Contains("nobody@example.org", await proxy.RunAsync(0, "mail", "--from", "@example.net", "--since", "2h"), StringComparison.Ordinal);
+        Assert.Contains("nobody@example.org", await proxy.RunAsync(1, "mail", "--from", "@example.net", "--since", "2h"), StringComparison.Ordinal);
         Assert.Empty(await FindAsync(proxy, "to=ob@example.org"));
         Assert.Empty(await FindAsync(proxy, "until=1h"));
         Assert.Matches(
             "deferred +late7@example.net +bob@example.org +store-2 .*\n +451 4.*\n.*\nSearched from the beginning until now.\nrelaying knows the mail since",
-            await proxy.RunAsync(0, "mail", "--from", "late7@example.net"));
+            await proxy.RunAsync(1, "mail", "--from", "late7@example.net"));
+        Assert.Equal("interrupted", (string?)Assert.Single((await proxy.AskAsync(HttpMethod.Get, "/api/v1/mail")).Body["gaps"]!.AsArray())!["cause"]);
         Assert.Contains("mail --from=late7@example.net", await proxy.RunAsync(0, "audit"), StringComparison.Ordinal);
         await proxy.RunAsync(2, "mail", "--since", "yesterday");
         Assert.Equal(403, (await proxy.AskAsync(HttpMethod.Get, "/api/v1/mail", WatchedProxy.ReadToken)).Status);
@@ -51,12 +52,15 @@ public sealed class MailSearchTests
     public async Task Mail_flows_while_the_history_cannot_be_written_and_status_says_so()
     {
         await using var proxy = await WatchedProxy.StartAsync();
+        System.IO.Directory.Delete(proxy.Folder.File("history"), recursive: true);
         await File.WriteAllTextAsync(proxy.Folder.File("history"), "a file in the folder's place", TestContext.Current.CancellationToken);
         await MailSender.SendAsync(proxy.Node.Port("mx"), "me@example.net", ["alice@example.org"], Message);
         await Eventually.TrueAsync(async () => $"{(await proxy.AskAsync(HttpMethod.Get, "/api/v1/status")).Body}".Contains("lines_dropped", StringComparison.Ordinal));
+        Assert.Contains("until now: the disk has not taken the records yet", await proxy.RunAsync(1, "mail"), StringComparison.Ordinal);
         File.Delete(proxy.Folder.File("history"));
         await MailSender.SendAsync(proxy.Node.Port("mx"), "me@example.net", ["carol@example.org"], Message);
         await Eventually.TrueAsync(async () => (await FindAsync(proxy, "")).Count == 2);
+        await proxy.RunAsync(0, "mail");
     }
 
     // Dovecot gives this answer for a full disk, and for one broken mailbox.
