@@ -84,7 +84,8 @@ internal sealed class FixedOperations : IOperations
             LocksRequest => new LocksAnswer(IsEmpty ? [] : [new("@old.example", "by ann at 03:00: unpaid", []), new(LongName, "by ann at 03:10", ["proxy-2"])], []),
             PinsRequest => new PinsAnswer(
                 IsEmpty ? 0 : 1, new Dictionary<string, int>(), new Dictionary<string, int>(), IsEmpty ? [] : [new(LongName, "store-2", "plain", null, null)]),
-            SendersRequest => new SendersAnswer(IsEmpty ? [] : [new(LongName, 412, Then, Then, "2001:db8:1234:5678:9abc:def0:1234:5678", "4479", true)], Unanswered),
+            SendersRequest => new SendersAnswer(
+                IsEmpty ? [] : [new(LongName, 412, Then, Then, "2001:db8:1234:5678:9abc:def0:1234:5678", "4479", true)], Unanswered),
             AuditRequest => new AuditAnswer(IsEmpty ? [] : [new(Then, "proxy-1", "Ann (web console)", "192.0.2.1", $"user lock {LongName}", "done")], [])
             {
                 Gaps = Gaps,

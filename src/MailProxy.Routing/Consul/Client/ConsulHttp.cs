@@ -140,7 +140,8 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
         catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
         {
             throw new ConsulException(
-                ConsulFault.Temporary, $"{what}: the answer is larger than {MaxAnswerBytes / 1024 / 1024} MiB. If these are pins, delete some (docs/pins.md)", 0, e)
+                ConsulFault.Temporary,
+                $"{what}: the answer is larger than {MaxAnswerBytes / 1024 / 1024} MiB. If these are pins, delete some (docs/pins.md)", 0, e)
             {
                 IsTooLarge = true,
             };

@@ -11,7 +11,7 @@ internal sealed class WatchStatus(TimeProvider time)
     private bool _hasAnswer;
     private volatile Exception? _loadFailure;
 
-    /// <summary>Why the last answer could not be loaded, or null. It stays while Consul is silent, because what is in use is still not what Consul had.</summary>
+    /// <summary>Why the last answer could not be loaded, or null. It stays while Consul is silent, because the routes are still incomplete.</summary>
     public Exception? LoadFailure
     {
         get => _loadFailure;

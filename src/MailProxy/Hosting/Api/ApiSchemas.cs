@@ -27,7 +27,9 @@ internal sealed class ApiSchemas(OpenApiDocument document)
             return _named[type.Name] == type ? type.Name : throw new InvalidOperationException($"Two types in the API have the name {type.Name}.");
         }
 
-        var fields = json.GetTypeInfo(type).Properties.Where(field => field.Get is not null).ToList();
+        // An internal property is only for the requests between nodes.
+        var fields = json.GetTypeInfo(type).Properties
+            .Where(field => field is { Get: not null, AttributeProvider: not System.Reflection.PropertyInfo { GetMethod.IsPublic: false } }).ToList();
         document.AddComponent<IOpenApiSchema>(type.Name, new OpenApiSchema
         {
             Type = JsonSchemaType.Object,
