@@ -71,7 +71,7 @@ public sealed class ProxyRequestsTests : IAsyncLifetime
     [InlineData("GET", "/v1/user?name=zo%C3%AB", 200, """{"node":"proxy-1","name":"zo\u00EB",""")]
     [InlineData("GET", "/v1/routes/lost", 200, """[]""")]
     [InlineData("GET", "/v1/places", 200, """{"node":"proxy-1","isFromConsul":false,"epochs":{},"members":[]}""")]
-    [InlineData("GET", "/v1/audit", 200, """[]""")]
+    [InlineData("GET", "/v1/audit", 200, """[{"time":""")]
     [InlineData("POST", "/v1/routes/accept-loss", 200, """{"isDone":false,"isForgottenAtRestart":false}""")]
     [InlineData("POST", "/v1/flush?&USER=a&unknown=b&$id=c", 200, """{"node":"proxy-1","forgotten":2}""")]
     [InlineData("POST", "/v1/sessions/kick?user=&id=a", 200, """{"node":"proxy-1","sessions":1}""")]

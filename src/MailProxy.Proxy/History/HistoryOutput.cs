@@ -1,8 +1,5 @@
 namespace MailProxy.Proxy.History;
 
-/// <summary>One line for the history: a record, a gap, or else a count of refusals.</summary>
-internal readonly record struct HistoryEntry(DateTimeOffset Time, MailRecord? Record = null, RecordGap? Gap = null, long LeftOut = 0);
-
 /// <summary>Writes the history's queue to its files, and notes there what is missing.</summary>
 internal sealed class HistoryOutput(HistoryFiles files, TimeProvider time) : ILineOutput<HistoryEntry>, IDisposable
 {
@@ -120,3 +117,6 @@ internal sealed class HistoryOutput(HistoryFiles files, TimeProvider time) : ILi
         }
     }
 }
+
+/// <summary>One line for the history: a record, a gap, or else a count of refusals.</summary>
+internal readonly record struct HistoryEntry(DateTimeOffset Time, MailRecord? Record = null, RecordGap? Gap = null, long LeftOut = 0);

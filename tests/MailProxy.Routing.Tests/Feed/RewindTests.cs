@@ -20,7 +20,7 @@ public sealed class RewindTests
     [InlineData("20 a=s1@10 b=s2@20, 4 a=s1@3 b=s2@4, 5 a=s2@5 b=s2@4", 0)]
     public async Task Pins_that_change_without_a_newer_write_are_reported_once(string answers, int reports)
     {
-        var saved = new RoutingSnapshot();
+        var saved = new RoutingSnapshot { Maps = { ["pins"] = [] } };
         var found = 0;
         foreach (var run in answers.Split("; "))
         {
