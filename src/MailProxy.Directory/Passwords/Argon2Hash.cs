@@ -22,6 +22,8 @@ internal sealed class Argon2Hash : PasswordHash
         : base(scheme) =>
         (_isArgon2Id, _memory, _passes, _lanes, _salt, _hash) = (isArgon2Id, memory, passes, lanes, salt, hash);
 
+    internal override int Memory => _memory;
+
     public static bool IsScheme(string scheme) => scheme is "ARGON2ID" or "ARGON2I" or "ARGON2";
 
     public static Argon2Hash? TryParse(string scheme, string value)

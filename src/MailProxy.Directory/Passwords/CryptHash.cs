@@ -5,15 +5,18 @@ internal sealed class CryptHash : PasswordHash
 {
     private readonly byte[] _stored;
 
-    private CryptHash(string scheme, byte[] stored)
-        : base(scheme) => _stored = stored;
+    private CryptHash(string scheme, byte[] stored, int memory)
+        : base(scheme) => (_stored, Memory) = (stored, memory);
+
+    internal override int Memory { get; }
 
     public static bool IsScheme(string scheme) => scheme is "CRYPT" or "DES-CRYPT" or "MD5-CRYPT" or "SHA256-CRYPT" or "SHA512-CRYPT" or "BLF-CRYPT";
 
     public static CryptHash? TryParse(string scheme, string value)
     {
         var method = Method(scheme, value);
-        return method != CryptMethod.Unknown && LibCrypt.Supports(method) ? new CryptHash(scheme, Encoding.ASCII.GetBytes(value)) : null;
+        var memory = method == CryptMethod.Yescrypt ? CryptSetting.MemoryOfYescrypt(value) : 0;
+        return method != CryptMethod.Unknown && LibCrypt.Supports(method) ? new CryptHash(scheme, Encoding.ASCII.GetBytes(value), memory) : null;
     }
 
     public static string Explain(string scheme, string value)

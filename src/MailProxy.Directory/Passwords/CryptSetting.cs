@@ -41,6 +41,14 @@ internal static partial class CryptSetting
         return CryptMethod.Unknown;
     }
 
+    /// <summary>Returns the KiB that a recognised hash of yescrypt takes: 128 octets for each of N times r blocks.</summary>
+    public static int MemoryOfYescrypt(string value)
+    {
+        var n = 1 << (7 + "456789AB".IndexOf(value[4], StringComparison.Ordinal));
+        var r = value[5] == 'T' ? 32 : 8;
+        return n * r * 128 / 1024;
+    }
+
     /// <summary>Returns a low-cost setting (the salt argument of crypt(3)), which is used to test whether the system's library supports a method.</summary>
     public static string Probe(CryptMethod method) => method switch
     {

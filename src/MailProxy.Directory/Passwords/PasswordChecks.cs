@@ -5,7 +5,8 @@ namespace MailProxy.Directory.Passwords;
 /// serving connections. Fast hashes are computed on the caller's thread. At most one comparison per processor runs at a time, and the others wait in a bounded
 /// queue.
 /// </summary>
-internal sealed class PasswordChecks(int atOnce, int waiting) : IAsyncDisposable
+/// <param name="memory">Null for that of the process.</param>
+internal sealed class PasswordChecks(int atOnce, int waiting, HashMemory? memory = null) : IAsyncDisposable
 {
     /// <summary>
     /// The maximum number of comparisons that wait. Mail programs accept a wait of ten seconds. If a hash takes 10 ms, four processors compute about 4,096
@@ -28,9 +29,9 @@ internal sealed class PasswordChecks(int atOnce, int waiting) : IAsyncDisposable
     public Task<bool?> CompareAsync(PasswordHash hash, Secret password, CancellationToken cancellationToken) =>
         hash.IsCheap && !_hasEnded && !cancellationToken.IsCancellationRequested
             ? Task.FromResult<bool?>(hash.Verify(password.Octets.Span))
-            : CompareAsync(() => hash.Verify(password.Octets.Span), cancellationToken);
+            : CompareAsync(hash, () => hash.Verify(password.Octets.Span), cancellationToken);
 
-    private async Task<bool?> CompareAsync(Func<bool> compare, CancellationToken cancellationToken)
+    private async Task<bool?> CompareAsync(PasswordHash hash, Func<bool> compare, CancellationToken cancellationToken)
     {
         if (!await _admission.EnterAsync(cancellationToken))
         {
@@ -39,7 +40,7 @@ internal sealed class PasswordChecks(int atOnce, int waiting) : IAsyncDisposable
 
         try
         {
-            return await Task.Run(compare, CancellationToken.None);
+            return await (memory ?? HashMemory.OfProcess).CompareAsync(hash, compare, cancellationToken);
         }
         finally
         {
@@ -53,7 +54,7 @@ internal sealed class PasswordChecks(int atOnce, int waiting) : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The system's library failed (see <see cref="PasswordHash.Verify"/>).</exception>
     public Task<bool?> CompareAsync(PasswordHash hash, AuthenticationRequest request, CancellationToken cancellationToken) =>
         request.Proof is { } proof
-            ? CompareAsync(() => proof.Matches(hash), cancellationToken)
+            ? CompareAsync(hash, () => proof.Matches(hash), cancellationToken)
             : CompareAsync(hash, request.Secret, cancellationToken);
 
     /// <summary>Waits until the running comparisons end. Do not start a comparison after this call.</summary>

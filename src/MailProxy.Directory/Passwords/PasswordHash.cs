@@ -16,6 +16,9 @@ public abstract class PasswordHash
     /// </summary>
     internal virtual bool IsCheap => false;
 
+    /// <summary>The memory that a comparison takes, in KiB, if that is more than a few.</summary>
+    internal virtual int Memory => 0;
+
     /// <summary>Compares a password. The time of the comparison does not depend on how much of the password is right.</summary>
     /// <exception cref="InvalidOperationException">The system's library failed, for example for lack of memory. The password may still be right.</exception>
     public bool Verify(ReadOnlySpan<byte> password)

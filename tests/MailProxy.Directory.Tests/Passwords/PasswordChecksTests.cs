@@ -43,6 +43,34 @@ public sealed class PasswordChecksTests : IDisposable
         Assert.True(await first);
     }
 
+    [Theory]
+    [InlineData(60)]
+    [InlineData(1_000)]
+    public async Task Hashes_that_take_much_memory_wait_for_each_other_and_others_do_not(int kibibytes)
+    {
+        using var memory = new HashMemory(limit: 100);
+        using var large = new GatedHash(kibibytes);
+        using var cancelled = new CancellationTokenSource();
+        await using var checks = new PasswordChecks(atOnce: 8, waiting: 8, memory);
+        var (first, second) = (checks.CompareAsync(large, _secret, CancellationToken.None), checks.CompareAsync(large, _secret, cancelled.Token));
+        _hash.Open();
+        Assert.True(await checks.CompareAsync(_hash, _secret, CancellationToken.None));
+
+        // Only a comparison that has not begun can be cancelled.
+        await cancelled.CancelAsync();
+        large.Open();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => second);
+        Assert.True(await first);
+    }
+
+    [Theory]
+    [InlineData("$y$j9T$", 16 * 1024)]
+    [InlineData("$y$jBT$", 64 * 1024)]
+    [InlineData("$y$j75$", 1024)]
+    public void The_memory_of_yescrypt_follows_from_its_setting(string setting, int kibibytes) =>
+        Assert.Equal(kibibytes, CryptSetting.MemoryOfYescrypt(setting));
+
     [Fact]
     public async Task A_cancelled_comparison_leaves_the_queue()
     {
