@@ -1,4 +1,5 @@
 using MailProxy.Http.Hosting;
+using MailProxy.Transport.Tls;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -30,23 +31,30 @@ public sealed class ChallengeListener : IAsyncDisposable
             context.Response.ContentType = "application/octet-stream";
             await context.Response.WriteAsync(answer ?? "", context.RequestAborted);
         }),
-        kestrel => kestrel.Limits.MaxConcurrentConnections = MostConnections, loggers));
+        null, loggers, limits: new(MostConnections)));
 
     /// <summary>Creates a listener for the challenge tls-alpn-01 (RFC 8737). The connection ends after the handshake.</summary>
     /// <param name="certificateFor">Returns the challenge certificate for a host name, or null if there is no challenge for this name.</param>
-    public static ChallengeListener ForTls(IPEndPoint endPoint, Func<string, Task<SslStreamCertificateContext?>> certificateFor, ILoggerFactory loggers) =>
-        new(new KestrelHost(
-            Purpose, endPoint,
-            listen => listen.UseHttps(new TlsHandshakeCallbackOptions
+    public static ChallengeListener ForTls(IPEndPoint endPoint, Func<string, Task<SslStreamCertificateContext?>> certificateFor, ILoggerFactory loggers)
+    {
+        var options = new TlsHandshakeCallbackOptions
+        {
+            OnConnection = async handshake => new SslServerAuthenticationOptions
             {
-                OnConnection = async handshake => new SslServerAuthenticationOptions
-                {
-                    ApplicationProtocols = [AcmeTls],
-                    ServerCertificateContext = await certificateFor(handshake.ClientHelloInfo.ServerName)
-                        ?? throw new System.Security.Authentication.AuthenticationException("No order has a challenge for this name."),
-                },
-            }).Run(_ => Task.CompletedTask),
-            null, _ => { }, kestrel => kestrel.Limits.MaxConcurrentConnections = MostConnections, loggers));
+                ApplicationProtocols = [AcmeTls],
+                ServerCertificateContext = await certificateFor(handshake.ClientHelloInfo.ServerName)
+                    ?? throw new System.Security.Authentication.AuthenticationException("No order has a challenge for this name."),
+            },
+        };
+        return new(new KestrelHost(
+            Purpose, endPoint,
+            listen =>
+            {
+                RecordLimit.Around(listen, TimeProvider.System, () => listen.UseHttps(options));
+                listen.Run(_ => Task.CompletedTask);
+            },
+            null, _ => { }, null, loggers, limits: new(MostConnections)));
+    }
 
     /// <exception cref="HttpListenException">The address cannot be used.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => _host.StartAsync(cancellationToken);

@@ -2,6 +2,7 @@ using MailProxy.Directory.Redis;
 using MailProxy.Http.Autoconfig;
 using MailProxy.Routing.Health;
 using MailProxy.Transport;
+using MailProxy.Transport.PreLogin;
 
 namespace MailProxy.Http;
 
@@ -28,4 +29,7 @@ public sealed record UserTrafficParts(IUserDirectory Directory, IRouter Router, 
 
     /// <summary>Handles the connections; null for .NET's sockets.</summary>
     public IMailTransport? Transport { get; init; }
+
+    /// <summary>Null for the budget of the process.</summary>
+    public PreLoginBudget? Budget { get; init; }
 }

@@ -19,6 +19,7 @@ public sealed class ProxyNode : IDisposable
     private readonly OwnListeners _own = new();
     private readonly StoreHealthMonitor? _ownHealth;
     private readonly IRelayPool? _relays;
+    private readonly PreLoginBudget? _budget;
     private volatile NodeServices _services;
 
     public ProxyNode(
@@ -27,6 +28,7 @@ public sealed class ProxyNode : IDisposable
     {
         var (sharedSessions, health, sharedRates, relays) = parts ?? new();
         KnownUsers = parts?.KnownUsers ?? new();
+        _budget = parts?.Budget;
         var limits = settings.Limits;
         (_transport, _router, _relays) = (transport, router, relays);
         _ownHealth = health is null ? new StoreHealthMonitor(settings.Stores.Health, logger, time, random) : null;
@@ -171,6 +173,8 @@ public sealed class ProxyNode : IDisposable
         MaxConnections = listener.Connections,
         PeersSpeakForClients = listener.ProxyHeader != ProxyHeaderMode.Off,
         Limits = Limits,
+        Budget = _budget ?? PreLoginBudget.OfProcess,
+        IsFront = listener.Trusted.IsEmpty ? null : peer => listener.Trusted.Contains(peer as IPEndPoint),
         Refused = _ => _services.Shared.Metrics.Failed(listener.Name, ProxyFailure.TooManySessions),
         RefusedPeer = (peer, limit) => _services.Shared.Traffic?.Symptoms.LimitReached(listener, peer, limit),
         OnRefused = listener.Tls == ListenerTlsMode.Implicit ? null : connection => GoodbyeLines.SendTooManyAsync(connection, listener.Protocol!.Value),
@@ -232,4 +236,7 @@ public sealed record SharedParts(
 {
     /// <summary>If null, the node keeps its own.</summary>
     public KnownUsers? KnownUsers { get; init; }
+
+    /// <summary>If null, the node uses the budget of its process.</summary>
+    public PreLoginBudget? Budget { get; init; }
 }

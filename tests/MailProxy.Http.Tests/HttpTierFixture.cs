@@ -75,6 +75,9 @@ public abstract class HttpTierFixture : IAsyncLifetime
 
     protected AgentReport Report { get; set; } = new(AgentState.Ready);
 
+    // Null for the budget of the process.
+    protected virtual Transport.PreLogin.PreLoginBudget? Budget => null;
+
     // If false, the transport uses epoll, as in containers that forbid io_uring.
     protected virtual bool MayRing => true;
 
@@ -121,6 +124,7 @@ public abstract class HttpTierFixture : IAsyncLifetime
             Mail = Mail,
             Ended = end => Outcomes.Enqueue(end.Outcome),
             Transport = _transport,
+            Budget = Budget,
         };
         return new(options, users, Checks, () => Report, Loggers, Time);
     }

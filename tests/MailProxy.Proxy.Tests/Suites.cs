@@ -286,3 +286,7 @@ public sealed class MemoryFailureLogTests() : FailureLogSuite(RigTransport.Memor
 public sealed class PortableFailureLogTests() : FailureLogSuite(RigTransport.Portable);
 
 public sealed class LinuxFailureLogTests() : FailureLogSuite(RigTransport.Linux);
+
+public sealed class PortableEvictionTests() : EvictionSuite(RigTransport.Portable);
+
+public sealed class LinuxEvictionTests() : EvictionSuite(RigTransport.Linux);

@@ -48,3 +48,5 @@ public sealed class PortableLastOctetsTests() : LastOctetsSuite(time => new Port
 public sealed class PortableCrlTests() : CrlSuite(time => new PortableTransport(time));
 
 public sealed class MemoryCrlTests() : CrlSuite(time => new MemoryTransport(time));
+
+public sealed class PortablePreLoginTests() : PreLoginSuite(time => new PortableTransport(time));

@@ -1,6 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using MailProxy.Directory.Pipeline.Throttle;
+using MailProxy.Http.Hosting;
 
 namespace MailProxy.Http.Admin;
 
@@ -15,6 +17,8 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
 {
     // The scheme of the Authorization header (RFC 6750 2.1).
     private const string Scheme = "Bearer ";
+
+    private readonly RefusalPace _refusals = new(logger, console?.Time ?? TimeProvider.System);
 
     public Func<X509Certificate2, AdminRole?>? RoleOfNode { get; init; }
 
@@ -35,9 +39,13 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
         AdminRole? PresentRole() => byToken is null ? withoutToken ?? NodeRoleOf(node) : RoleOfToken(header);
         if (PresentRole() is not { } role)
         {
-            logger.LogWarning(
-                "Admin request {Method} {Path} from {Client} refused: no token, or a wrong one", context.Request.Method, context.Request.Path.Value,
-                context.Connection.RemoteIpAddress);
+            if (_refusals.Takes(context.Client()))
+            {
+                logger.LogWarning(
+                    "Admin request {Method} {Path} from {Client} refused: no token, or a wrong one", context.Request.Method, context.Request.Path.Value,
+                    context.Connection.RemoteIpAddress);
+            }
+
             context.Response.Headers.WWWAuthenticate = "Bearer";
             await RefuseAsync(context, StatusCodes.Status401Unauthorized, "Unauthorized", "this API needs the token in Admin:TokenFile");
             return;
@@ -52,6 +60,7 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
             return;
         }
 
+        PreLoginHttp.LoggedIn(context);
         context.SetRole(role, NamedTokenOf(header)?.Name);
         await using var watch = AccessWatch.Start(role, PresentRole, context.Abort, Time);
         await next(context);
@@ -76,6 +85,7 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
             return;
         }
 
+        PreLoginHttp.LoggedIn(context);
         context.User = person;
         await using var watch = AccessWatch.Start(role, () => console.RoleOf(person), context.Abort, Time);
         await next(context);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Http.Hosting;
+using MailProxy.Transport.Tls;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -45,7 +46,8 @@ public sealed class AdminServer : IAsyncDisposable
             {
                 if (tls is not null)
                 {
-                    listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = handshake => ValueTask.FromResult(tls(handshake.Connection)) });
+                    var options = new TlsHandshakeCallbackOptions { OnConnection = handshake => ValueTask.FromResult(tls(handshake.Connection)) };
+                    RecordLimit.Around(listen, TimeProvider.System, () => listen.UseHttps(options));
                 }
             },
             extension?.AddServices,
@@ -56,12 +58,9 @@ public sealed class AdminServer : IAsyncDisposable
                 extension?.SignIn.Map(application, logger);
                 extension?.Map(application);
             },
-            kestrel =>
-            {
-                kestrel.Limits.MaxConcurrentConnections = MaxConnections;
-                kestrel.Limits.MaxRequestBodySize = MaxBodyBytes;
-            },
-            loggers);
+            kestrel => kestrel.Limits.MaxRequestBodySize = MaxBodyBytes,
+            loggers,
+            limits: new(MaxConnections));
     }
 
     /// <summary>The listener's address and port. If the system chooses the port, the port is known only after the listener has started.</summary>

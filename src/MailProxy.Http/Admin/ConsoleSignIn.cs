@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using MailProxy.Directory.Pipeline.Throttle;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Http.Admin;
@@ -124,7 +125,8 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
 
     internal void Map(WebApplication application, ILogger logger)
     {
-        application.MapPost(Form, context => SignInAsync(context, logger));
+        var refusals = new RefusalPace(logger, time);
+        application.MapPost(Form, context => SignInAsync(context, logger, refusals));
         application.MapGet(SignOut, SignOutAsync);
     }
 
@@ -145,7 +147,7 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
             "You are signed out only until this node restarts, because it cannot change its file of sign-ins. Delete the file that its log names.");
     }
 
-    private async Task SignInAsync(HttpContext context, ILogger logger)
+    private async Task SignInAsync(HttpContext context, ILogger logger, RefusalPace refusals)
     {
         var form = await context.Request.ReadFormAsync(context.RequestAborted);
         var (given, to) = (form["token"].ToString().Trim(), form["to"].ToString());
@@ -155,7 +157,11 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
             : Array.Find([token(), readToken()], shared => shared?.Is(given) == true);
         if (key is null)
         {
-            logger.LogWarning("Web console: a wrong token from {Client}", context.Connection.RemoteIpAddress);
+            if (refusals.Takes(context.Client()))
+            {
+                logger.LogWarning("Web console: a wrong token from {Client}", context.Connection.RemoteIpAddress);
+            }
+
             context.Response.Redirect(RelativeTo(context, $"{Page}?failed=1&to={Uri.EscapeDataString(to)}"));
             return;
         }

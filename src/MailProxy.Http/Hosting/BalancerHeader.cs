@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using MailProxy.Directory.Pipeline.Access;
 using MailProxy.Protocols;
 using MailProxy.Protocols.ProxyHeader;
+using MailProxy.Transport.PreLogin;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
@@ -37,6 +38,7 @@ internal static class BalancerHeader
                 {
                     input.AdvanceTo(end);
                     connection.RemoteEndPoint = forwarded!.Source ?? connection.RemoteEndPoint;
+                    connection.Features.Get<PreLoginCharge>()?.SpeakFor(connection.RemoteEndPoint);
                     return true;
                 }
 

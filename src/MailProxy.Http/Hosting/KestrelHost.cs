@@ -1,5 +1,7 @@
 using System.Net.Sockets;
 using MailProxy.Transport.Connections;
+using MailProxy.Transport.PreLogin;
+using MailProxy.Transport.Serving;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -16,13 +18,18 @@ namespace MailProxy.Http.Hosting;
 internal sealed class KestrelHost : IAsyncDisposable
 {
     // RFC 9110 5.4 sets no limits for headers. These are Kestrel's defaults, written here so that an update of .NET cannot change them.
-    private const int MaxHeaderBytes = 32 * 1024;
+    public const int MaxHeaderBytes = 32 * 1024;
     private const int MaxHeaderCount = 100;
     private static readonly TimeSpan HeadersTimeout = TimeSpan.FromSeconds(30);
+
+    // By default, Kestrel reads a megabyte ahead of a request that does not go on.
+    private const int MaxReadAhead = 64 * 1024;
 
     private readonly string _purpose;
     private readonly IPEndPoint _endPoint;
     private readonly WebApplication _application;
+    private readonly PreLoginListener _preLogin;
+    private readonly RefusalLog _refusals;
     private ListenOptions? _listen;
 
     /// <summary>Prepares the listener, which <see cref="StartAsync"/> opens.</summary>
@@ -38,10 +45,16 @@ internal sealed class KestrelHost : IAsyncDisposable
         Action<WebApplication> pipeline,
         Action<KestrelServerOptions>? options,
         ILoggerFactory loggers,
-        IConnectionListenerFactory? transport = null)
+        IConnectionListenerFactory? transport = null,
+        HostLimits? limits = null)
     {
         _purpose = purpose;
         _endPoint = endPoint;
+        limits ??= new();
+        var logger = loggers.CreateLogger("MailProxy.Http");
+        _preLogin = (limits.Budget ?? PreLoginBudget.OfProcess).AddListener(() => BoundEndPoint, limits.IsFront, logger);
+        _refusals = new RefusalLog(() => BoundEndPoint, logger, TimeProvider.System);
+        var gate = new ConnectionGate(_preLogin, limits.Connections, _refusals);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
@@ -51,6 +64,7 @@ internal sealed class KestrelHost : IAsyncDisposable
         builder.Services.Configure<SocketTransportOptions>(static sockets => sockets.UnsafePreferInlineScheduling = true);
         builder.Services.Configure<SocketTransportOptions>(
             static sockets => sockets.CreateBoundListenSocket = static address => SocketTransportOptions.CreateDefaultBoundListenSocket(address).KeptAlive());
+        builder.Services.Configure<SocketTransportOptions>(static sockets => sockets.MaxReadBufferSize = MaxReadAhead);
         builder.WebHost.UseKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
@@ -66,7 +80,9 @@ internal sealed class KestrelHost : IAsyncDisposable
                     address.UseHomeThread();
                 }
 
+                address.Use(next => connection => gate.ServeAsync(connection, next));
                 listen?.Invoke(address);
+                address.Use(next => connection => PreLoginHttp.ServeAsync(connection, next));
             });
         });
         if (transport is not null)
@@ -76,6 +92,7 @@ internal sealed class KestrelHost : IAsyncDisposable
 
         services?.Invoke(builder.Services);
         _application = builder.Build();
+        _application.Use(next => context => PreLoginHttp.InvokeAsync(context, next));
         pipeline(_application);
     }
 
@@ -98,8 +115,18 @@ internal sealed class KestrelHost : IAsyncDisposable
     /// <summary>Stops accepting requests. Waits until the running requests have ended, or until the token is cancelled.</summary>
     public Task StopAsync(CancellationToken cancellationToken) => _application.StopAsync(cancellationToken);
 
-    public ValueTask DisposeAsync() => _application.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _application.DisposeAsync();
+        _preLogin.Dispose();
+        _refusals.Dispose();
+    }
 }
+
+/// <param name="Connections">The maximum number of connections, without WebSockets.</param>
+/// <param name="IsFront">Tells whether a peer is a load balancer. Null if none is.</param>
+/// <param name="Budget">Null for the budget of the process.</param>
+internal sealed record HostLimits(int Connections = int.MaxValue, Func<EndPoint?, bool>? IsFront = null, PreLoginBudget? Budget = null);
 
 /// <summary>A listener cannot be opened. The exception's message gives the reason.</summary>
 public sealed class HttpListenException(string purpose, IPEndPoint endPoint, Exception cause) : IOException(Explain(purpose, endPoint, cause), cause)

@@ -1,4 +1,3 @@
-using System.IO.Pipelines;
 using MailProxy.Transport.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -17,10 +16,8 @@ internal static class ReactorHttp
     {
         var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);
         connection.ConnectionClosed = ended.Token;
-        connection.Transport = new Pipes(new RequestReader(connection.Transport.Input, ended), new ResponseWriter(connection.Transport.Output));
+        connection.Transport = new ConnectionPipes(new RequestReader(connection.Transport.Input, ended), new ResponseWriter(connection.Transport.Output));
         await connection.ReturnHomeAsync();
         await next(connection);
     });
-
-    private sealed record Pipes(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }

@@ -1,3 +1,4 @@
+using MailProxy.Http.Hosting;
 using MailProxy.Routing.Rules;
 using MailProxy.Transport.Connections;
 using Microsoft.AspNetCore.Http.Features;
@@ -108,6 +109,11 @@ internal sealed class HomeStoreMiddleware(
     private async ValueTask<AuthenticationResult?> AdmitAsync(HttpContext context)
     {
         var accepted = await authentication.AuthenticateAsync(context);
+        if (accepted is { User: not null, IsUnchecked: false })
+        {
+            PreLoginHttp.LoggedIn(context);
+        }
+
         if (accepted is not { User: { } user } || !Uploads.HasBody(context))
         {
             return accepted;

@@ -1,3 +1,4 @@
+using MailProxy.Http.Hosting;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace MailProxy.Http.Users;
@@ -45,6 +46,12 @@ internal static class StoreVerdict
         else
         {
             pending?.Dispose();
+        }
+
+        // The budget needs no proof. Without this, a site's WebSockets and downloads would all count as connections without a login.
+        if (status is StatusCodes.Status101SwitchingProtocols or (>= StatusCodes.Status200OK and < StatusCodes.Status300MultipleChoices))
+        {
+            PreLoginHttp.LoggedIn(context);
         }
     }
 }

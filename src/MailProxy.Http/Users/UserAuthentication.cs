@@ -13,7 +13,7 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
 
     /// <summary>Creates the request with which the directory checks a name and a password.</summary>
     public static AuthenticationRequest RequestFor(HttpContext context, string user, Secret password) =>
-        new(user, "", password, "PLAIN", "http", ClientOf(context), context.Request.IsHttps);
+        new(user, "", password, "PLAIN", "http", context.Client(), context.Request.IsHttps);
 
     /// <summary>Returns the directory's answer, or null if it has refused. The client has then already got the error response.</summary>
     public async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext context)
@@ -148,9 +148,6 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
             : BasicCredentials.TryParse(header) is { } basic ? RequestFor(context, basic.User, basic.Password) : null;
     }
 
-    private static IPEndPoint? ClientOf(HttpContext context) =>
-        context.Connection.RemoteIpAddress is { } address ? new IPEndPoint(address, context.Connection.RemotePort) : null;
-
     private static bool IsLoopback(IPAddress? address) =>
         address is not null && IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
 
@@ -166,11 +163,12 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
             result = result with { Detail = TypedName.Without(request.AuthenticationId, result.Detail) };
         }
 
-        if (result.Outcome is AuthenticationOutcome.TemporarilyUnavailable or AuthenticationOutcome.Authenticated)
+        var isUnanswered = result.Outcome is AuthenticationOutcome.TemporarilyUnavailable or AuthenticationOutcome.Authenticated;
+        if (isUnanswered && _refusals.Takes(request.Client))
         {
             logger.LogWarning("HTTP: the directory cannot answer: {Detail} (user <{User}> from {Client})", result.Detail, user, request.Client?.Address);
         }
-        else if (!request.IsRepeated && _refusals.Takes(request.Client))
+        else if (!isUnanswered && !request.IsRepeated && _refusals.Takes(request.Client))
         {
             // fail2ban blocks addresses that appear in this log line. The line is not written for users with a valid sign-in cookie, because they are not
             // guessing passwords.

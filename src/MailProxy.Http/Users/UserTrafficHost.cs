@@ -93,11 +93,11 @@ internal static class UserTrafficHost
                 // By default, Kestrel cuts a client that stops reading long before Http:IdleTimeout. The grace period must be longer than a second.
                 kestrel.Limits.MinResponseDataRate = new(bytesPerSecond: 240, gracePeriod: options.IdleTimeout + TimeSpan.FromSeconds(1));
                 kestrel.Limits.MaxRequestBodySize = options.MaxBodyBytes;
-                kestrel.Limits.MaxConcurrentConnections = options.MaxConnections;
                 kestrel.Limits.MaxConcurrentUpgradedConnections = options.MaxConnections;
             },
             loggers,
-            parts.Transport);
+            parts.Transport,
+            new HostLimits(options.MaxConnections, peer => balancers.Contains(peer as IPEndPoint), parts.Budget));
     }
 
     private static SignInSessions SessionsOf(SignInOptions options, CrossOrigin origins, RedisSignOuts? signOuts, TimeProvider time)

@@ -88,6 +88,10 @@ internal static class AcceptedConnection
         if (failed != ProxyFailure.ClientLeft)
         {
             services.Metrics.Failed(session.Listener.Name, failed);
+        }
+
+        if (failed is not (ProxyFailure.ClientLeft or ProxyFailure.Evicted))
+        {
             services.RefusedLogins.Add(session, failed, session.FailureDetail);
         }
 
@@ -153,6 +157,7 @@ internal static class AcceptedConnection
             DeadlineCause.NodeStops => ProxyFailure.Draining,
             DeadlineCause.Kicked => ProxyFailure.EndedByOperator,
             DeadlineCause.PreLogin => ProxyFailure.PreLoginTimeout,
+            DeadlineCause.Evicted => ProxyFailure.Evicted,
             _ => ProxyFailure.ClientLeft,
         };
         session.EndedBy = FailureTable.LabelOf(failure);

@@ -59,6 +59,7 @@ internal static class FailureTable
         [TooManyErrors] = Ending("[LIMIT]", "[AUTH]", "421 4.7.0", "Too many errors, goodbye.", "too_many_errors"),
         [LineTooLong] = Ending("[LIMIT]", "[SYS/PERM]", "421 4.5.2", "Line too long, goodbye.", "line_too_long"),
         [PreLoginTimeout] = Ending(Unavailable, SysTemp, "421 4.4.2", "No login in time, goodbye.", "pre_login_timeout"),
+        [Evicted] = Ending(Unavailable, SysTemp, "421 4.3.2", "This server is too busy, please try again later.", "evicted"),
         [ClientTimeout] = Ending(Unavailable, SysTemp, "421 4.4.2", "Nothing came for too long, goodbye.", "client_timeout"),
         [Draining] = Ending(Unavailable, SysTemp, "421 4.3.2", "This server is shutting down, please connect again.", "draining"),
         [UserMoved] = Ending(Unavailable, SysTemp, "421 4.3.2", "Your mailbox has moved, please connect again.", "user_moved"),

@@ -119,4 +119,7 @@ public enum ProxyFailure
 
     /// <summary>The store's own rules defer this client or sender, as greylisting does.</summary>
     StoreDeferredSender,
+
+    /// <summary>Connections without a login have used up their memory or their places, and this one has to give way.</summary>
+    Evicted,
 }

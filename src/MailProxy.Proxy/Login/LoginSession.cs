@@ -32,6 +32,11 @@ internal sealed class LoginSession(
             using var login = new UserLogin(session, services, served, deadline, attempt, store);
             await session.Connection.TakeTurnAsync();
             var step = await login.AuthenticateAsync();
+            if (step.Result == LoginResult.Authenticated && login.Unchecked is null)
+            {
+                deadline.Charge?.Dispose();
+            }
+
             var isForRelay = relay is not null && step.Result == LoginResult.Authenticated && login.IsForRelay();
             if (isForRelay && login.FindRelayRefusal() is { } refusal)
             {
@@ -63,6 +68,7 @@ internal sealed class LoginSession(
             {
                 login.Admission?.Succeeded();
                 login.Unchecked?.Accepted();
+                deadline.Charge?.Dispose();
                 session.Enter(SessionPhase.Answering);
                 services.RefusedLogins.Settle(session, attempt.AuthenticationId, client);
                 await AcceptAsync(login, attempt.AuthenticationId);

@@ -62,7 +62,7 @@ internal sealed class OpenTransactions(RelayEnvelope envelope, SessionContext se
     /// <summary>Sends RCPT to all stores at the same time. Their answers go into <see cref="Delivery.Reply"/>.</summary>
     public async ValueTask AskAsync(List<Delivery> deliveries)
     {
-        using var limit = deadline.Within(services.Settings.Limits.StoreLogin);
+        using var limit = deadline.WithinAtStore(services.Settings.Limits.StoreLogin);
         if (deliveries is [var only])
         {
             await For(only).AskAsync(deliveries, deadline.Token);
@@ -108,7 +108,7 @@ internal sealed class OpenTransactions(RelayEnvelope envelope, SessionContext se
     {
         if (deliveries.Count > 0)
         {
-            using var limit = deadline.Within(services.Settings.Limits.StoreLogin);
+            using var limit = deadline.WithinAtStore(services.Settings.Limits.StoreLogin);
             var groups = deliveries.GroupBy(static delivery => delivery.Transaction!).ToList();
             if (groups is [var only])
             {
@@ -180,7 +180,9 @@ internal sealed class OpenTransactions(RelayEnvelope envelope, SessionContext se
     // cancelled.
     private async Task<Outcome<StoreTransaction>> OpenOneOfManyAsync(Delivery delivery, bool mayReuse)
     {
-        using var own = new SessionDeadline(services.Deadlines, services.Settings.Limits.RelayMessage, CancellationToken.None, deadline.Token);
+        using var own = new SessionDeadline(services.Deadlines, services.Settings.Limits.RelayMessage, CancellationToken.None, CancellationToken.None);
+        using var passedOn = deadline.Token.Register(
+            () => own.Cancel(deadline.Cause == DeadlineCause.Evicted ? DeadlineCause.Evicted : DeadlineCause.NodeStops));
         return await _opener.OpenAsync(delivery.Node, delivery.IsSmarthost, mayReuse, own);
     }
 }

@@ -58,7 +58,8 @@ internal sealed class RecipientExpansion(SessionContext session, RelayServices s
     /// <summary>Makes the next RCPT with this address a new recipient. Returns false if that is so already.</summary>
     public bool Forget(Recipient recipient) => _byAddress.GetValueOrDefault(recipient.Address) == recipient && _byAddress.Remove(recipient.Address);
 
-    private static int SizeOf(Recipient recipient) => Math.Max(1, recipient.Found!.Users.Count + recipient.Found.Elsewhere.Count);
+    /// <summary>Returns the number of mailboxes that the directory has named for a recipient, but at least 1.</summary>
+    public static int SizeOf(Recipient recipient) => recipient.Found is { } found ? Math.Max(1, found.Users.Count + found.Elsewhere.Count) : 1;
 
     private bool TryAdd(Recipient recipient)
     {

@@ -121,7 +121,7 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
     public void WriteLast(string reply) => wire.Write(reply);
 
     /// <summary>Reads one BDAT chunk and drops it. Returns false if the client left.</summary>
-    public ValueTask<bool> SkipChunkAsync(long size) => Pace.WaitAsync(ClientContent.SkipChunkAsync(wire, size, services));
+    public ValueTask<bool> SkipChunkAsync(long size) => Pace.WaitAsync(ClientContent.SkipChunkAsync(wire, size, settings.Deadline, services));
 
     public void Dispose() => Pace.Dispose();
 

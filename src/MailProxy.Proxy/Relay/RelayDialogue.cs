@@ -26,12 +26,16 @@ internal sealed class RelayDialogue(
     private bool _endsTransaction;
     private bool _isOver;
 
+    // Why a read of a message's content was cancelled.
+    private ProxyFailure Interruption => settings.Deadline.IsEvicted ? ProxyFailure.Evicted : ProxyFailure.ClientTimeout;
+
     public async Task RunAsync(CancellationToken stop)
     {
         session.Enter(SessionPhase.Relaying);
         settings.Deadline.LoggedIn();
         while (!_isOver)
         {
+            settings.Deadline.Charge?.Set(MemoryUse.Mail, (_transaction?.HeldBytes ?? 0) + (_message?.HeldBytes ?? 0));
             var line = await ReadLineAsync();
             if (!_isOver && await _client.HasLeftAsync(line))
             {
@@ -285,12 +289,12 @@ internal sealed class RelayDialogue(
 
         try
         {
-            return await message.ReceiveDottedAsync(wire) ? await message.AnswerAsync() : null;
+            return await message.ReceiveDottedAsync(wire) ? await AnswerMessageAsync() : null;
         }
         catch (OperationCanceledException)
         {
-            var goodbye = End(ProxyFailure.ClientTimeout);
-            return message.HasMissedEnd ? RelayMessage.MissedEnd : goodbye;
+            var goodbye = End(Interruption);
+            return message.HasMissedEnd && !settings.Deadline.IsEvicted ? RelayMessage.MissedEnd : goodbye;
         }
     }
 
@@ -314,7 +318,7 @@ internal sealed class RelayDialogue(
         }
         catch (OperationCanceledException)
         {
-            return End(ProxyFailure.ClientTimeout);
+            return End(Interruption);
         }
     }
 
@@ -348,7 +352,22 @@ internal sealed class RelayDialogue(
         }
 
         _endsTransaction = true;
-        return await _message.AnswerAsync();
+        return await AnswerMessageAsync();
+    }
+
+    // Once the stores may have the message, the sender must hear their answer. So from here on, the session cannot be evicted.
+    private async ValueTask<string> AnswerMessageAsync()
+    {
+        var charge = settings.Deadline.Charge;
+        if (charge?.TryProtect() == false)
+        {
+            return End(ProxyFailure.Evicted);
+        }
+
+        var answer = await _message!.AnswerAsync();
+        await session.Connection.ReturnHomeAsync();
+        charge?.Renew();
+        return answer;
     }
 
     private string? NotReady() => _transaction switch
@@ -363,7 +382,7 @@ internal sealed class RelayDialogue(
 
     private async ValueTask<RelayMessage> StartMessageAsync()
     {
-        _message = new RelayMessage(_transaction!, session, services, _policy, _milters, _client.Pace);
+        _message = new RelayMessage(_transaction!, session, settings.Deadline, services, _policy, _milters, _client.Pace);
         await _message.BeginAsync();
         return _message;
     }

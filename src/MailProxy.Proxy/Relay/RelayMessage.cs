@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
@@ -9,7 +11,12 @@ internal sealed class RelayMessage : IDisposable
     /// <summary>The reply after a timeout, for a client that probably believes it has ended its message (<see cref="HasMissedEnd"/>).</summary>
     public const string MissedEnd = "421 4.4.2 The message has not ended: that takes a dot on a line of its own, with CR LF before and behind it.\r\n";
 
+    // A piece, and its copy with doubled dots or for a replay. A milter's connection has two buffers for a piece of the body.
+    private const int PieceBytes = 64 * 1024;
+    private const int MilterBytes = 128 * 1024;
+
     private readonly RelayTransaction _transaction;
+    private readonly SessionDeadline _deadline;
     private readonly SessionContext _session;
     private readonly RelayServices _services;
     private readonly RelayPolicy _policy;
@@ -39,9 +46,12 @@ internal sealed class RelayMessage : IDisposable
 
     /// <param name="transaction">The transaction of the message, which has at least one recipient.</param>
     /// <param name="milters">The milters that check the message before any store gets it, or null if there are none.</param>
-    public RelayMessage(RelayTransaction transaction, SessionContext session, RelayServices services, RelayPolicy policy, MilterChain? milters, SenderPace pace)
+    /// <param name="deadline">The session's.</param>
+    public RelayMessage(
+        RelayTransaction transaction, SessionContext session, SessionDeadline deadline, RelayServices services, RelayPolicy policy, MilterChain? milters,
+        SenderPace pace)
     {
-        (_transaction, _session, _services, _policy) = (transaction, session, services, policy);
+        (_transaction, _session, _deadline, _services, _policy) = (transaction, session, deadline, services, policy);
         (_pace, pace.Message) = (pace, this);
         _copy = new MessageCopy(session, services);
         _repeats = new Repeats(transaction, session, services, policy, mayChange: policy.IsAuthenticated || milters is not null);
@@ -63,6 +73,10 @@ internal sealed class RelayMessage : IDisposable
     private bool IsLost => _policy.IsLmtp
         ? _stores.Length > 0 && Array.TrueForAll(_stores, static store => store.Fault is not null)
         : Array.Exists(_stores, static store => store.Fault is not null);
+
+    /// <summary>An estimate of the message's buffers. The spool's memory doubles as it grows.</summary>
+    public long HeldBytes => PieceBytes + (_miltered is null ? 0 : MilterBytes)
+        + (long)BitOperations.RoundUpToPowerOf2((ulong)Math.Min(_checks.Size, _services.Settings.Milter.SpoolMemory));
 
     private string Id => _transaction.Envelope.Attempt;
 
@@ -104,7 +118,7 @@ internal sealed class RelayMessage : IDisposable
         var dots = new DotReader();
         while (true)
         {
-            var (buffer, isCompleted) = await _pace.WaitAsync(ClientContent.ReadAsync(wire, _clock, Limits));
+            var (buffer, isCompleted) = await ReadAsync(wire);
             if (buffer.IsEmpty && isCompleted)
             {
                 return false;
@@ -149,7 +163,7 @@ internal sealed class RelayMessage : IDisposable
     {
         while (size > 0)
         {
-            var (buffer, isCompleted) = await _pace.WaitAsync(ClientContent.ReadAsync(wire, _clock, Limits));
+            var (buffer, isCompleted) = await ReadAsync(wire);
             var part = ClientContent.Slice(buffer, Math.Min(size, ReadLength));
             var length = (int)part.Length;
             size -= length;
@@ -299,6 +313,12 @@ internal sealed class RelayMessage : IDisposable
         _sender.Dispose();
         _repeats.Dispose();
         _clock.Dispose();
+    }
+
+    private ValueTask<(ReadOnlySequence<byte> Buffer, bool IsCompleted)> ReadAsync(ProtocolConnection wire)
+    {
+        _deadline.ChargeMail(_transaction.HeldBytes + HeldBytes);
+        return _pace.WaitAsync(ClientContent.ReadAsync(wire, _clock, _deadline, Limits));
     }
 
     // Checks the bytes that were just added to the piece, and sends the piece if it is full. The last bytes wait for the end of the message.

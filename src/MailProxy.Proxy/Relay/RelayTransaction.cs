@@ -89,6 +89,12 @@ internal sealed class RelayTransaction(
 
     private async ValueTask AddRoundAsync(List<Recipient> round, bool isFromClient, List<RelayReply> replies)
     {
+        if (isFromClient)
+        {
+            // Before the deliveries are made, because other sessions run meanwhile.
+            deadline.ChargeMail(HeldBytes + round.Sum(static recipient => RecipientBytes + (RecipientExpansion.SizeOf(recipient) * (long)MailboxBytes)));
+        }
+
         // 2. Find each user's store. Each mailbox gets one Delivery.
         await RouteAllAsync(round, isFromClient);
         var recipients = round.FindAll(static recipient => recipient.First is null);

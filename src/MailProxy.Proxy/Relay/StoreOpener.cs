@@ -148,7 +148,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
     private async ValueTask<Outcome<StoreTransaction>> BeginAsync(
         LmtpConnection connection, NextHop hop, TimeSpan patience, ConnectAttempts? attempts, SessionDeadline deadline)
     {
-        using var limit = deadline.Within(patience);
+        using var limit = deadline.WithinAtStore(patience);
         using var nothing = new Secret([]);
         var node = connection.Node;
 

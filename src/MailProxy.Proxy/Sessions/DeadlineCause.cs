@@ -18,5 +18,8 @@ internal enum DeadlineCause
 
     Kicked,
 
+    /// <summary>The budget for connections without a login needs this one's memory or place.</summary>
+    Evicted,
+
     NodeStops,
 }

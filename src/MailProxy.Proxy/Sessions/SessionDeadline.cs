@@ -2,9 +2,9 @@ namespace MailProxy.Proxy.Sessions;
 
 /// <summary>
 /// Cancels a session that is not logged in at a store yet. This happens when a time limit passes, the client closes the connection, an operator ends the
-/// session, or the node stops. All reasons share one token, because separate timers and linked tokens for each phase would make logins slower.
+/// session, the session is evicted, or the node stops. All reasons share one token, because separate timers and linked tokens for each phase would make logins slower.
 /// </summary>
-internal sealed class SessionDeadline : IDisposable
+internal sealed class SessionDeadline : IEvictable, IDisposable
 {
     private const long Never = long.MaxValue;
 
@@ -22,6 +22,8 @@ internal sealed class SessionDeadline : IDisposable
     private ISlowPhaseWatcher? _watcher;
     private readonly TimeSpan _halfClose;
     private bool _isHalfClosed;
+    private bool _awaitsStore;
+    private bool _isEvictionDue;
     private bool _isOver;
 
     /// <param name="now">The current timestamp, or null to read the time here.</param>
@@ -39,6 +41,8 @@ internal sealed class SessionDeadline : IDisposable
     {
         (Session, _halfClose) = (session, limits.HalfClose);
         _clientGone = session.Connection.ConnectionClosed.UnsafeRegister(static self => ((SessionDeadline)self!).ClientEnds(), this);
+        Charge = session.Connection.Features.Get<PreLoginCharge>();
+        Charge?.Tell(this);
     }
 
     /// <summary>The index of this object in the list of <see cref="SessionDeadlines"/>.</summary>
@@ -48,6 +52,12 @@ internal sealed class SessionDeadline : IDisposable
     /// The session that this deadline belongs to. It is needed to list the sessions for an operator. Null if the deadline is not for a client's session.
     /// </summary>
     public SessionContext? Session { get; }
+
+    /// <summary>What the session takes from the budget for connections without a login. Null if it is in none.</summary>
+    public PreLoginCharge? Charge { get; }
+
+    /// <summary>True if the session must end for the budget. The token may not be cancelled yet.</summary>
+    public bool IsEvicted => Charge is { IsEvicted: true, IsCounted: true };
 
     /// <summary>The deadline of the client's session, if this one is only for a part of its login.</summary>
     public SessionDeadline? Outer { get; init; }
@@ -78,6 +88,24 @@ internal sealed class SessionDeadline : IDisposable
     {
         Volatile.Write(ref _phaseEnd, _sweep.After(limit, now));
         return new PhaseLimit(this);
+    }
+
+    /// <summary>
+    /// Like <see cref="Within"/>, for a store's answer to LMTP or SMTP. An eviction waits for the end of this phase, because a cancelled wait counts against
+    /// the store, and any client can bring an eviction about.
+    /// </summary>
+    public PhaseLimit WithinAtStore(TimeSpan limit)
+    {
+        lock (_gate)
+        {
+            _awaitsStore = true;
+            if (Cause == DeadlineCause.Evicted)
+            {
+                (Cause, _source, _isEvictionDue) = (DeadlineCause.None, new CancellationTokenSource(), true);
+            }
+        }
+
+        return Within(limit);
     }
 
     /// <summary>Like <see cref="Within"/>, for the TLS handshake with the client. Its limit grows in a storm.</summary>
@@ -139,6 +167,12 @@ internal sealed class SessionDeadline : IDisposable
                 return;
             }
 
+            if (cause == DeadlineCause.Evicted && _awaitsStore)
+            {
+                _isEvictionDue = true;
+                return;
+            }
+
             Cause = cause;
             source = _source;
         }
@@ -150,6 +184,27 @@ internal sealed class SessionDeadline : IDisposable
         catch (ObjectDisposedException)
         {
             // The session's thread has ended the session in the meantime, so there is nothing to cancel.
+        }
+    }
+
+    /// <summary>Tells the budget what the session holds for recipients and a message.</summary>
+    /// <exception cref="OperationCanceledException">The session is evicted.</exception>
+    public void ChargeMail(long bytes)
+    {
+        Charge?.Set(MemoryUse.Mail, bytes);
+        if (IsEvicted)
+        {
+            Cancel(DeadlineCause.Evicted);
+            throw new OperationCanceledException();
+        }
+    }
+
+    // A step that outlasts the client goes on. The budget then aborts the connection, as the client could have done.
+    void IEvictable.OnEvicted()
+    {
+        if (!OutlastsClient)
+        {
+            Cancel(DeadlineCause.Evicted);
         }
     }
 
@@ -196,6 +251,13 @@ internal sealed class SessionDeadline : IDisposable
                 Cause = DeadlineCause.None;
                 _source = new CancellationTokenSource();
             }
+
+            _awaitsStore = false;
+        }
+
+        if (_isEvictionDue)
+        {
+            Cancel(DeadlineCause.Evicted);
         }
     }
 

@@ -60,7 +60,7 @@ internal sealed class MailConnection : ConnectionContext, IPrefaceFeature, IOrde
 
     ValueTask<int> IPrefaceFeature.ReceiveAsync(Memory<byte> target, CancellationToken cancellationToken) => Channel.ReadAsync(target, cancellationToken);
 
-    public async ValueTask UpgradeAsync(SslStream ssl, BudgetedChannel records)
+    public async ValueTask UpgradeAsync(SslStream ssl, SslStreamLimits records)
     {
         var clear = _pipes;
         _tls = new TlsStream(ssl, records);

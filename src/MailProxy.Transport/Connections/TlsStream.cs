@@ -4,7 +4,7 @@ namespace MailProxy.Transport.Connections;
 /// Wraps an SslStream so that close_notify is never sent during a read. Two threads must not use a TLS object at the same time. When a client and a store are
 /// joined (a splice), one direction may end while the other waits for data. A plain SslStream would then send close_notify during a read.
 /// </summary>
-internal sealed class TlsStream(SslStream ssl, BudgetedChannel records) : AsyncStream
+internal sealed class TlsStream(SslStream ssl, SslStreamLimits records) : AsyncStream
 {
     private readonly SemaphoreSlim _turn = new(1);
     private readonly CancellationTokenSource _yield = new();

@@ -25,6 +25,8 @@ internal sealed class SocketChannel : ByteChannel
 
     public override EndPoint? RemoteEndPoint { get; }
 
+    public int Descriptor => (int)_socket.SafeHandle.DangerousGetHandle();
+
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         try

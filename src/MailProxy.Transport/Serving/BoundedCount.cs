@@ -29,5 +29,8 @@ internal sealed class BoundedCount(int limit)
         return false;
     }
 
+    /// <summary>Adds one beyond the limit, in place of another that is about to leave.</summary>
+    public void Replace() => Interlocked.Increment(ref _value);
+
     public void Leave() => Interlocked.Decrement(ref _value);
 }

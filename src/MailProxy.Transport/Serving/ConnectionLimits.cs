@@ -27,9 +27,14 @@ public sealed class ConnectionLimits(int total, int perNetwork)
     /// <summary>
     /// Counts a connection, unless a limit is reached. If the result is not <see cref="LimitReached.None"/>, the connection is not counted and must be refused.
     /// </summary>
-    internal LimitReached TryEnter(EndPoint? client)
+    /// <param name="isReplacement">True if another connection is ending to make way for this one.</param>
+    internal LimitReached TryEnter(EndPoint? client, bool isReplacement = false)
     {
-        if (!_all.TryEnter())
+        if (isReplacement)
+        {
+            _all.Replace();
+        }
+        else if (!_all.TryEnter())
         {
             return LimitReached.Total;
         }

@@ -31,9 +31,9 @@ public sealed class ConnectionServer(
     private readonly LiveConnections _live = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly BoundedCount _served = new(options.MaxConnections);
-    private RepeatedEvent? _refusals;
+    private PreLoginListener? _preLogin;
+    private RefusalLog? _refusals;
     private RepeatedEvent? _acceptFaults;
-    private (EndPoint? Client, LimitReached Limit) _lastRefused;
     private Exception? _lastFault;
     private IConnectionListener? _listener;
     private Task _accepting = Task.CompletedTask;
@@ -76,7 +76,8 @@ public sealed class ConnectionServer(
             throw new ListenFailedException(endPoint, exception);
         }
 
-        _refusals = new RepeatedEvent(time, LogRefusals);
+        _preLogin = options.Budget?.AddListener(() => BoundEndPoint, options.IsFront, logger);
+        _refusals = new RefusalLog(() => BoundEndPoint, logger, time);
         _acceptFaults = new RepeatedEvent(time, LogAcceptFaults);
         if (_listener is IInPlaceListener inPlace)
         {
@@ -125,6 +126,7 @@ public sealed class ConnectionServer(
             await _live.WhenEmptyAsync();
         }
 
+        _preLogin?.Dispose();
         _refusals?.Dispose();
         _acceptFaults?.Dispose();
         if (_listener is not null)
@@ -217,14 +219,25 @@ public sealed class ConnectionServer(
         }
     }
 
-    private LimitReached Enter(EndPoint? client)
+    private LimitReached Enter(ServedConnection served)
     {
-        if (!_served.TryEnter())
+        var isReplacement = !_served.TryEnter();
+        if (isReplacement)
         {
-            return LimitReached.Listener;
+            if (_preLogin?.TryEvictFor(served.Connection.RemoteEndPoint) != true)
+            {
+                return LimitReached.Listener;
+            }
+
+            _served.Replace();
         }
 
-        var limit = options.Limits?.TryEnter(client) ?? LimitReached.None;
+        var limit = options.Limits?.TryEnter(served.Client, isReplacement) ?? LimitReached.None;
+        if (limit == LimitReached.Total && _preLogin?.TryEvictAnywhereFor(served.Connection.RemoteEndPoint) == true)
+        {
+            limit = options.Limits!.TryEnter(served.Client, isReplacement: true);
+        }
+
         if (limit != LimitReached.None)
         {
             _served.Leave();
@@ -236,7 +249,7 @@ public sealed class ConnectionServer(
     /// <summary>Serves a connection until it ends or is handed over, and never throws.</summary>
     internal async Task ServeAsync(ServedConnection served)
     {
-        if (Enter(served.Client) is var limit && limit != LimitReached.None)
+        if (Enter(served) is var limit && limit != LimitReached.None)
         {
             await RefuseAsync(served.Connection, limit);
             await DisposeAsync(served);
@@ -244,6 +257,7 @@ public sealed class ConnectionServer(
         }
 
         var connection = served.Connection;
+        using var charge = _preLogin?.Enter(connection);
         try
         {
             if (options.ImplicitTls is not { } tls || await BecomeEncryptedAsync(connection, tls.Current))
@@ -277,11 +291,12 @@ public sealed class ConnectionServer(
     {
         if (options.Limits is not null && !options.Limits.TryExchange(served.Client, client))
         {
-            NoteRefusal(client, LimitReached.Network);
+            _refusals!.Add(client, LimitReached.Network);
             return false;
         }
 
         served.Client = client;
+        served.Connection.Features.Get<PreLoginCharge>()?.SpeakFor(client);
         return true;
     }
 
@@ -307,7 +322,7 @@ public sealed class ConnectionServer(
 
     private async Task RefuseAsync(ConnectionContext connection, LimitReached limit)
     {
-        NoteRefusal(connection.RemoteEndPoint, limit);
+        _refusals!.Add(connection.RemoteEndPoint, limit);
         options.Refused?.Invoke(limit);
         options.RefusedPeer?.Invoke(connection.RemoteEndPoint, limit);
         var isTold = false;
@@ -338,19 +353,6 @@ public sealed class ConnectionServer(
             // A reset is used because it leaves no state behind, not even in the kernel.
             connection.Abort();
         }
-    }
-
-    private void NoteRefusal(EndPoint? client, LimitReached limit)
-    {
-        _lastRefused = (client, limit);
-        _refusals!.Happened();
-    }
-
-    private void LogRefusals(long count)
-    {
-        var (client, limit) = _lastRefused;
-        logger.LogWarning(
-            "Refused {Count} connections to {EndPoint}, the last one from {Client}: the limit is reached ({Limit})", count, BoundEndPoint, client, limit);
     }
 
     private void LogAcceptFaults(long count) =>

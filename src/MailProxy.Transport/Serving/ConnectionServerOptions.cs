@@ -11,6 +11,12 @@ public sealed record ConnectionServerOptions
     /// <summary>Limits that this server shares with other servers; null if there are none.</summary>
     public ConnectionLimits? Limits { get; init; }
 
+    /// <summary>The budget for connections before their login; null for none. Sessions find their <see cref="PreLoginCharge"/> among the features.</summary>
+    public PreLoginBudget? Budget { get; init; }
+
+    /// <summary>Tells the budget whether a peer is a load balancer or proxy, whose connections belong to many clients.</summary>
+    public Func<EndPoint?, bool>? IsFront { get; init; }
+
     /// <summary>
     /// True if the peers are proxies or load balancers that will send the client's address (see <see cref="ServedConnection.TrySpeakFor"/>). Until the client's
     /// address is known, a connection counts only in the total.

@@ -26,6 +26,9 @@ internal static unsafe class DescriptorCeiling
     /// <summary>The descriptors of accepted connections must have numbers below this value.</summary>
     public static long Accepted { get; } = Limit - Math.Min(ForAllButAccepted, Limit / 2);
 
+    /// <summary>From this number on, connections without a login give way to new ones. They need a moment to end, so this is below <see cref="Accepted"/>.</summary>
+    public static long Scarce { get; } = Accepted - Math.Min(512, Accepted / 8);
+
     /// <summary>A pipe or a connection to a store must have a descriptor number below this value.</summary>
     public static long Outgoing { get; } = Limit - Math.Min(ForRuntime, Limit / 4);
 

@@ -1,11 +1,10 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>Runs TLS with SslStream, on any channel.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "The budgeted channel only counts. The connection owns the stream below it.")]
 internal sealed class ConnectionTls(MailConnection connection, TimeProvider time) : ITlsFeature
 {
     private SslStream? _ssl;
-    private BudgetedChannel? _records;
+    private SslStreamLimits? _records;
     private bool _wasRejected;
     private bool _hasBegun;
 
@@ -25,7 +24,7 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
 
     public string Problem
     {
-        get => _records is { IsExceeded: true } ? RecordBudget.Exceeded : field;
+        get => _records?.Problem ?? field;
         private set;
     } = "";
 
@@ -37,6 +36,7 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
         var tap = new ClientHelloTap(connection.Channel);
         return HandshakeAsync(
             tap,
+            new SslStreamLimits(time, new HandshakeSize(), connection.Features.Get<PreLoginCharge>()),
             (ssl, token) => ssl.AuthenticateAsServerAsync(
                 (_, hello, _, _) =>
                 {
@@ -65,7 +65,8 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
             time.GetUtcNow(),
             (_, certificate, chain,
                 errors) => Remember(certificate is not null && errors == SslPolicyErrors.None, certificate, chain, errors, settings.TargetHost));
-        return HandshakeAsync(connection.Channel, (ssl, token) => ssl.AuthenticateAsClientAsync(options, token), cancellationToken);
+        var limits = new SslStreamLimits(time, handshake: null, charge: null);
+        return HandshakeAsync(connection.Channel, limits, (ssl, token) => ssl.AuthenticateAsClientAsync(options, token), cancellationToken);
     }
 
     private bool Admit(ClientTrust trust, X509Chain chain)
@@ -87,7 +88,8 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
         return isAccepted;
     }
 
-    private async ValueTask<TlsOutcome> HandshakeAsync(Stream channel, Func<SslStream, CancellationToken, Task> handshake, CancellationToken cancellationToken)
+    private async ValueTask<TlsOutcome> HandshakeAsync(
+        Stream channel, SslStreamLimits limits, Func<SslStream, CancellationToken, Task> handshake, CancellationToken cancellationToken)
     {
         if (_ssl is not null)
         {
@@ -106,8 +108,8 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
                 return TlsOutcome.BytesBehindUpgrade;
             }
 
-            _records = new BudgetedChannel(channel, time);
-            ssl = new SslStream(_records, leaveInnerStreamOpen: true);
+            _records = limits;
+            ssl = new SslStream(new BudgetedChannel(channel, limits), leaveInnerStreamOpen: true);
             await handshake(ssl, cancellationToken);
         }
         catch (Exception exception) when (exception is AuthenticationException or IOException or OperationCanceledException or ObjectDisposedException)
@@ -144,6 +146,7 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
 
     private TlsOutcome OutcomeOf(Exception exception) => exception switch
     {
+        _ when _records?.Problem is not null => TlsOutcome.HandshakeFailed,
         AuthenticationException when _wasRejected => TlsOutcome.CertificateRejected,
         AuthenticationException when IsAboutApplicationProtocol(exception) => TlsOutcome.WrongApplicationProtocol,
         AuthenticationException => TlsOutcome.HandshakeFailed,

@@ -1,6 +1,6 @@
 namespace MailProxy.Transport.Tls;
 
-/// <summary>Limits the TLS records without data where other middleware, such as Kestrel's, runs the TLS.</summary>
+/// <summary>Limits the size of the handshake and the TLS records without data where other middleware, such as Kestrel's, runs the TLS.</summary>
 public static class RecordLimit
 {
     /// <param name="useTls">Adds the TLS middleware to the builder.</param>
@@ -8,14 +8,14 @@ public static class RecordLimit
     {
         builder.Use(next => connection =>
         {
-            var records = new RecordReader(connection.Transport.Input, time);
-            connection.Items[typeof(RecordReader)] = records;
-            return RunAsync(next, connection, records);
+            var limits = new SslStreamLimits(time, new HandshakeSize(), connection.Features.Get<PreLoginCharge>());
+            connection.Items[typeof(SslStreamLimits)] = limits;
+            return RunAsync(next, connection, new RecordReader(connection.Transport.Input, limits));
         });
         useTls();
         builder.Use(next => connection =>
         {
-            var records = (RecordReader)connection.Items[typeof(RecordReader)]!;
+            var records = (SslStreamLimits)connection.Items[typeof(SslStreamLimits)]!;
             records.EndHandshake();
             return RunAsync(next, connection, new DataReader(connection.Transport.Input, records));
         });
@@ -37,22 +37,11 @@ public static class RecordLimit
 
     private sealed record Pipes(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
-    private sealed class RecordReader(PipeReader inner, TimeProvider time) : ObservedReader(inner)
+    private sealed class RecordReader(PipeReader inner, SslStreamLimits limits) : ObservedReader(inner)
     {
-        private RecordBudget _budget;
-
-        public void EndHandshake() => _budget.EndHandshake();
-
-        // SslStream joins the data of several records, so each octet may stand for one.
-        public void Delivered(int octets) => _budget.Delivered(octets, records: octets);
-
         public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
         {
-            if (!_budget.MayReceive(time))
-            {
-                throw new ConnectionResetException(RecordBudget.Exceeded);
-            }
-
+            limits.BeforeRead();
             return base.ReadAsync(cancellationToken);
         }
 
@@ -60,12 +49,12 @@ public static class RecordLimit
         {
             foreach (var piece in octets)
             {
-                _budget.Received(piece.Span);
+                limits.Received(piece.Span);
             }
         }
     }
 
-    private sealed class DataReader(PipeReader inner, RecordReader records) : ObservedReader(inner)
+    private sealed class DataReader(PipeReader inner, SslStreamLimits records) : ObservedReader(inner)
     {
         private long _counted;
 

@@ -35,6 +35,9 @@ internal sealed class ProxyRig : IAsyncDisposable
     /// <summary>Counts users' sessions across all nodes. If null, there is no shared count.</summary>
     public ISharedSessions? SharedSessions { get; set; }
 
+    /// <summary>Null for the budget of the process.</summary>
+    public Transport.PreLogin.PreLoginBudget? Budget { get; set; }
+
     public RigClock Time { get; } = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
 
     public IMailTransport Transport { get; }
@@ -232,6 +235,6 @@ internal sealed class ProxyRig : IAsyncDisposable
         };
         return new ProxyNode(
             Settings, Transport, Users ?? new UnavailableDirectory(_directory, () => DirectoryIsAway), Router,
-            new LoggerOf<ProxyNode>(Log), Time, new Random(1), new SharedParts(SharedSessions));
+            new LoggerOf<ProxyNode>(Log), Time, new Random(1), new SharedParts(SharedSessions) { Budget = Budget });
     }
 }

@@ -35,3 +35,5 @@ public sealed class EpollLastOctetsTests() : LastOctetsSuite(LinuxTransports.Cre
 public sealed class EpollLateResetTests() : LateResetSuite(mayRing: false);
 
 public sealed class EpollCrlTests() : CrlSuite(LinuxTransports.CreateEpoll);
+
+public sealed class EpollPreLoginTests() : PreLoginSuite(LinuxTransports.CreateEpoll);

@@ -17,6 +17,14 @@ internal static class ClientTls
             return null;
         }
 
+        if (deadline.IsEvicted)
+        {
+            // In the middle of a handshake, the client could read no goodbye.
+            session.Connection.Abort();
+            session.Fail(ProxyFailure.Evicted, "during the TLS handshake");
+            return ProxyFailure.Evicted;
+        }
+
         var seconds = Math.Min(limits.Handshake.TotalSeconds, limits.PreLogin.TotalSeconds);
         var (failure, detail) = session.Tls.Problem switch
         {

@@ -120,6 +120,10 @@ internal sealed class LinuxTls(LinuxConnection connection, TimeProvider time) : 
         {
             Problem = fault.Describe(host);
         }
+        else if (handshake.IsTooLarge)
+        {
+            Problem = HandshakeSize.Exceeded;
+        }
 
         return outcome == TlsOutcome.Done && !IsEncrypted ? TlsOutcome.CertificateRejected : outcome;
     }

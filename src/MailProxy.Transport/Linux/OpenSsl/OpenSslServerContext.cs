@@ -80,6 +80,7 @@ internal sealed unsafe class OpenSslServerContext
         // A resumed session skips the check of the client's certificate. If a certificate is requested, every handshake must therefore be a full one.
         _ = SSL_CTX_set_num_tickets(context, 0);
         _ = SSL_CTX_set_options(context, SSL_OP_NO_TICKET);
+        _ = SSL_CTX_ctrl(context, SSL_CTRL_SET_MAX_CERT_LIST, HandshakeSize.MostInMessage, 0);
         context.Trust(settings.ClientAuthorities, sendNames: true);
         var mode = SSL_VERIFY_PEER | (settings.RequireClientCertificate ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0);
         SSL_CTX_set_verify(context, mode, VerifyCallback.Pointer);

@@ -64,20 +64,24 @@ internal sealed unsafe class OpenSslSession : IDisposable
 
     public bool IsFlooded => _budget.IsExceeded;
 
+    public int KeptCapacity => _kept.Capacity;
+
     public bool IsServer => SSL_is_server(_session) != 0;
 
     /// <summary>Continues the handshake. Returns null if the handshake must wait for the peer's data.</summary>
+    /// <param name="size">Gets a client's octets, and stops the handshake when it is exceeded. Null if the peer is a server.</param>
     /// <param name="fault">The reason for a failure; null if the handshake has not failed.</param>
-    public TlsOutcome? Handshake(out OpenSslFault? fault)
+    public TlsOutcome? Handshake(HandshakeSize? size, out OpenSslFault? fault)
     {
         var buffers = Begin();
         var error = SSL_ERROR_WANT_READ;
 
         // A server calls OpenSSL only when the client has sent something, because the first call allocates 60 KB.
         for (var speaksFirst = !IsServer && SSL_get_state(_session) == 0;
-            error == SSL_ERROR_WANT_READ && (speaksFirst || (_socket.HasArrivals && Receive(buffers, RecordOctets)));
+            error == SSL_ERROR_WANT_READ && size is not { IsExceeded: true } && (speaksFirst || (_socket.HasArrivals && Receive(buffers, RecordOctets)));
             speaksFirst = false)
         {
+            size?.Received(buffers.Incoming.Span);
             error = SSL_get_error(_session, SSL_do_handshake(_session));
         }
 

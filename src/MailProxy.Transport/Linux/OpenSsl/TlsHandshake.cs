@@ -4,7 +4,13 @@ internal sealed class TlsHandshake(
     LinuxConnection connection, Func<LinuxSocket, OpenSslSession> create, Action<OpenSslSession> readResult, CancellationToken cancellationToken)
     : IReadinessWaiter, IRoundWork
 {
+    // What OpenSSL holds: before the client's first octet, during a handshake, and after it with a part of a record.
+    private const int WaitingBytes = 10 * 1024;
+    private const int HandshakeBytes = 72 * 1024;
+    private const int SessionBytes = 32 * 1024;
+
     private readonly Completion<TlsOutcome> _completion = new();
+    private HandshakeSize? _size;
     private CancellationTokenRegistration _registration;
     private OpenSslSession? _session;
     private bool _isDone;
@@ -13,6 +19,8 @@ internal sealed class TlsHandshake(
 
     /// <summary>OpenSSL's reason for a failed handshake; null if OpenSSL reported none.</summary>
     public OpenSslFault? Fault { get; private set; }
+
+    public bool IsTooLarge { get; private set; }
 
     /// <summary>Runs the handshake to its end. A failure that the peer causes is returned as the result, and not thrown.</summary>
     public ValueTask<TlsOutcome> RunAsync()
@@ -50,13 +58,21 @@ internal sealed class TlsHandshake(
         }
 
         _hasBegun |= socket.HasArrivals;
-        if (_session!.Handshake(out var fault) is { } outcome)
+        if (_session!.Handshake(_size, out var fault) is { } outcome)
         {
             Fault = fault;
             End(outcome);
             return;
         }
 
+        if (_size is { IsExceeded: true })
+        {
+            IsTooLarge = true;
+            End(TlsOutcome.HandshakeFailed);
+            return;
+        }
+
+        connection.Charge?.Set(MemoryUse.Tls, _size is { HasBegun: true } ? HandshakeBytes + _size.ExtraBytes : WaitingBytes);
         connection.Tls.HasHello = _session.HasSpoken;
         _needsTurn = _session.IsServer;
         socket.WaitToRead(this, RingBuffers.Size);
@@ -95,6 +111,7 @@ internal sealed class TlsHandshake(
             return true;
         }
 
+        connection.Charge?.Set(MemoryUse.Tls, WaitingBytes);
         connection.Tls.HasHello = true;
         connection.Socket.WatchPeer();
         return false;
@@ -127,6 +144,7 @@ internal sealed class TlsHandshake(
         }
 
         _needsTurn = _session.IsServer;
+        _size = _session.IsServer ? new HandshakeSize() : null;
         _registration = cancellationToken.UnsafeRegister(static self => ((TlsHandshake)self!).PostCancelled(), this);
         OnReady();
     }
@@ -143,6 +161,7 @@ internal sealed class TlsHandshake(
         {
             readResult(_session!);
             socket.Tls = _session;
+            connection.Charge?.Set(MemoryUse.Tls, SessionBytes);
         }
         else
         {

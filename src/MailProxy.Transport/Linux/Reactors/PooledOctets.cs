@@ -11,6 +11,8 @@ internal struct PooledOctets
 
     public readonly int Length => _end - _start;
 
+    public readonly int Capacity => _buffer?.Length ?? 0;
+
     public readonly ReadOnlySpan<byte> Span => _buffer.AsSpan(_start, _end - _start);
 
     /// <summary>The octets. The memory is valid until the next change.</summary>

@@ -24,10 +24,21 @@ internal sealed class ConnectionFeatures(LinuxConnection connection) : IFeatureC
     {
         get => _others?[key] ?? (key == typeof(ITlsFeature) ? connection.Tls
             : key == typeof(ISpliceFeature) ? Splice
+            : key == typeof(PreLoginCharge) ? connection.Charge
             : key == typeof(IHomeThreadFeature) || key == typeof(IHalfCloseFeature) || key == typeof(IPrefaceFeature)
                 || key == typeof(IReceiveFeature) || key == typeof(IOrderlyCloseFeature) ? connection
             : null);
-        set => Others[key] = value;
+        set
+        {
+            if (key == typeof(PreLoginCharge))
+            {
+                connection.Charge = (PreLoginCharge?)value;
+            }
+            else
+            {
+                Others[key] = value;
+            }
+        }
     }
 
     public TFeature? Get<TFeature>() => (TFeature?)this[typeof(TFeature)];

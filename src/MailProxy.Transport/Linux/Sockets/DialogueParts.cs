@@ -17,6 +17,8 @@ internal sealed class DialogueParts
 
     public ConnectionItems? Items { get; set; }
 
+    public PreLoginCharge? Charge { get; set; }
+
     /// <summary>The task that shuts down sending. Null until the shutdown starts.</summary>
     public Task? Shutdown { get; set; }
 }

@@ -71,7 +71,19 @@ internal sealed class LinuxConnection : ConnectionContext, IHomeThreadFeature, I
     /// <summary>The pipes over the socket. This property returns the same pipes even if <see cref="Transport"/> is replaced by a wrapper.</summary>
     public LinuxPipes Pipes => Parts.Pipes ??= new LinuxPipes(this);
 
+    public PreLoginCharge? Charge { get => _parts?.Charge; set => Parts.Charge = value; }
+
     private DialogueParts Parts => _parts ??= new DialogueParts();
+
+    /// <summary>Tells the budget what the buffers hold. One small buffer is part of each connection's price, so ordinary commands change nothing.</summary>
+    public void ChargeBuffers()
+    {
+        if (_parts is { Charge: { IsCounted: true } charge, Pipes: { } pipes })
+        {
+            var held = pipes.Reader.Capacity + pipes.Writer.Capacity + Socket.KeptCapacity;
+            charge.Set(MemoryUse.Buffers, Math.Max(0, held - BufferPool.BufferSize));
+        }
+    }
 
     /// <summary>Drops the parts that are needed only while the proxy itself reads and writes. A dropped part is created again if it is used.</summary>
     public void EndDialogue()

@@ -50,6 +50,9 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
     /// <summary>The number of octets that count as sent, but still wait for room in the kernel.</summary>
     public int UnsentOctets => Kept?.Unsent.Length ?? 0;
 
+    /// <summary>The size of the buffers with octets that wait at the socket or in its TLS session.</summary>
+    public int KeptCapacity => (Kept is { } kept ? kept.Early.Capacity + kept.Unsent.Capacity : 0) + (Tls?.KeptCapacity ?? 0);
+
     /// <summary>True if TLS records wait for room. A writer waits for them, so that a slow peer need not take them within the time limit for closing.</summary>
     public bool HasUnsentRecords => Tls is not null && UnsentOctets > 0;
 

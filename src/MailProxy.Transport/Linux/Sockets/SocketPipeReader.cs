@@ -37,6 +37,8 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
     /// <summary>All octets that were received but not consumed, including those that were examined.</summary>
     public ReadOnlyMemory<byte> ReadAhead => _received.Memory;
 
+    public int Capacity => _received.Capacity;
+
     private BufferPool Buffers => connection.Reactor.Buffers;
 
     public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
@@ -251,6 +253,7 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
         if (received > 0)
         {
             _received.Add(piece[..received], Buffers);
+            connection.ChargeBuffers();
             result = Result(isCancelled: false);
             return true;
         }
@@ -277,6 +280,7 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
             throw new InvalidOperationException("Another read has not completed yet.");
         }
 
+        connection.ChargeBuffers();
         _isPending = true;
         _completion.Begin();
         _token = cancellationToken;

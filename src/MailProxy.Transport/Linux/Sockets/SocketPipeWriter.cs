@@ -20,6 +20,8 @@ internal sealed class SocketPipeWriter(LinuxConnection connection) : PipeWriter,
 
     public override long UnflushedBytes => _written.Length;
 
+    public int Capacity => _written.Capacity;
+
     private BufferPool Buffers => connection.Reactor.Buffers;
 
     public override Memory<byte> GetMemory(int sizeHint = 0)
@@ -207,6 +209,7 @@ internal sealed class SocketPipeWriter(LinuxConnection connection) : PipeWriter,
 
     private void Wait(CancellationToken cancellationToken)
     {
+        connection.ChargeBuffers();
         _isPending = true;
         _completion ??= new();
         _completion.Begin();
