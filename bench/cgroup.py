@@ -20,6 +20,9 @@ class Cgroup:
         for folder in self.folders:
             (folder / "cgroup.procs").write_text(str(os.getpid()))
 
+    def limit(self, octets: int) -> None:
+        (self.folders[-1] / ("memory.limit_in_bytes" if self.v1 else "memory.max")).write_text(str(octets))
+
     def pids(self) -> list[int]:
         return [int(pid) for pid in (self.folders[0] / "cgroup.procs").read_text().split()]
 
