@@ -7,7 +7,8 @@ internal sealed unsafe class Acceptor(
     Reactor reactor, SafeDescriptor socket, IPEndPoint bound, Action<LinuxConnection> offer, TimeProvider time, ILogger logger) : EventTarget, IDisposable
 {
     // The reactor accepts at most this many connections in a row. Then it serves its existing connections again.
-    private const int MaxAtOnce = 64;
+    // In a flood, each listener takes so many in each round, and each of them evicts another.
+    private const int MaxAtOnce = 16;
 
     // The pause after an accept that failed because no descriptor was free. Sessions may end during the pause, and free their descriptors.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -29,7 +30,14 @@ internal sealed unsafe class Acceptor(
 
     public void Start() => _number = reactor.Add(this);
 
-    public override void OnEvents(uint events) => Accept();
+    // If each event began another series of turns, a flood would get ever more of each round.
+    public override void OnEvents(uint events)
+    {
+        if (!_isQueued)
+        {
+            Accept();
+        }
+    }
 
     /// <summary>Stops accepting. The kernel resets connections that were not accepted yet.</summary>
     public void Dispose()
