@@ -265,7 +265,7 @@ public sealed class PreLoginBudget : IDisposable
     {
         // If evicted connections end more slowly than a flood replaces them, evicting older ones frees nothing. The flood then gets no more memory.
         var isBehind = _used + _leavingBytes > Limit + (Limit / 4);
-        if (isBehind && grown.Source is { IsOrdinary: false })
+        if (isBehind && grown.Source is { IsFlooding: true })
         {
             Evict(grown, EvictionCause.Memory);
         }

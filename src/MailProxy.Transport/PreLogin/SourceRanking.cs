@@ -116,6 +116,9 @@ internal sealed class Source
 
     public bool IsOrdinary => Bytes <= OrdinaryBytes;
 
+    /// <summary>True if the source holds more than any single login, or more than usual after it has lost a connection.</summary>
+    public bool IsFlooding => Bytes > 4 * OrdinaryBytes || (!IsOrdinary && Evictions > 0);
+
     /// <summary>The source with the lowest rank loses a connection first.</summary>
     public (long NegatedBytes, int NegatedEvictions, long OldestNumber) Rank { get; set; }
 }

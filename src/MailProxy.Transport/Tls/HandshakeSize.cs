@@ -41,6 +41,8 @@ internal sealed class HandshakeSize
     private int _messageHeaderSeen;
     private int _messageLeft;
     private bool _hasAnnouncedTooMuch;
+
+    // The octets of the ClientHello, and of a second one after a HelloRetryRequest.
     private int _hello;
     private int _octets;
 
@@ -127,8 +129,9 @@ internal sealed class HandshakeSize
             {
                 _messageHeaderSeen = 0;
                 _messageLeft = (int)(_messageHeader & 0xFF_FFFF);
-                _hasAnnouncedTooMuch |= _messageLeft > (_messageHeader >> 24 == ClientHello ? MostInHello : MostInMessage);
-                _hello = _hello == 0 ? MessageHeader + Math.Min(_messageLeft, MostInHello) : _hello;
+                var isHello = _messageHeader >> 24 == ClientHello;
+                _hasAnnouncedTooMuch |= _messageLeft > (isHello ? MostInHello : MostInMessage);
+                _hello += isHello ? MessageHeader + Math.Min(_messageLeft, MostInHello) : 0;
             }
         }
     }

@@ -123,7 +123,7 @@ public sealed class PreLoginBudgetTests : IDisposable
     {
         Client[] flood = [.. Enumerable.Range(0, 20).Select(number => Enter(_imap, $"10.0.0.{number}", MB))];
         Assert.True(flood[^1].IsEvicted);
-        Assert.False(Enter(_imap, "192.0.2.1", 72 * KB).IsEvicted);
+        Assert.False(Enter(_imap, "192.0.2.1", 300 * KB).IsEvicted);
 
         Array.ForEach([.. flood.Where(client => client.IsEvicted)], client => client.Charge.Dispose());
 

@@ -33,6 +33,7 @@ public sealed class HandshakeSizeTests
         byte[] ordinary = [.. RawHello.Padded(2_000), .. RawHello.Records(20, [1])];
 
         Assert.Equal(0, Read(ordinary).ExtraBytes);
+        Assert.Equal(0, Read([.. ordinary, .. RawHello.Padded(2_000)]).ExtraBytes);
         Assert.InRange(Read([.. ordinary, .. RawHello.Records(23, new byte[30])]).ExtraBytes, 100 * 1024, 150 * 1024);
         Assert.True(Read([.. ordinary, .. RawHello.Records(23, new byte[120_000])]).IsExceeded);
     }
