@@ -21,6 +21,8 @@ TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
 HTTP2 = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 HTTP2.check_hostname, HTTP2.verify_mode = False, ssl.CERT_NONE
 HTTP2.set_alpn_protocols(["h2"])
+for context in TLS, HTTP2:
+    context.set_ecdh_curve("X25519")
 
 Opener = Callable[[socket.socket, int], socket.socket]
 

@@ -16,7 +16,8 @@ STORE_PORTS = {"imap": 10143, "lmtp": 10024, "http": 10080}
 SESSIONS = 200
 LIMIT_SECONDS = 60
 
-Reader, Writer = asyncio.StreamReader, asyncio.StreamWriter
+Reader = asyncio.StreamReader
+Writer = asyncio.StreamWriter
 
 
 async def imap(reader: Reader, writer: Writer) -> None:
