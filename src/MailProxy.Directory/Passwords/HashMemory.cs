@@ -19,15 +19,26 @@ internal sealed class HashMemory(int limit) : IDisposable
     public async Task<bool> CompareAsync(PasswordHash hash, Func<bool> compare, CancellationToken cancellationToken)
     {
         using var permit = hash.Memory == 0 ? null : await _kibibytes.AcquireAsync(Math.Min(hash.Memory, limit), cancellationToken);
-        var matches = await Task.Run(compare, CancellationToken.None);
-        if (hash is Argon2Hash && hash.Memory > limit / 4)
-        {
-            // The library leaves its memory as garbage, and .NET would let the next comparison begin before it has collected that.
-            GC.Collect();
-        }
-
-        return matches;
+        return await Task.Run(() => Compare(hash, compare), CancellationToken.None);
     }
 
     public void Dispose() => _kibibytes.Dispose();
+
+    // .NET would take new memory while it still has garbage, such as the last comparison's, and in a small container the kernel would end the process.
+    private static bool Compare(PasswordHash hash, Func<bool> compare)
+    {
+        if (hash.Memory > 0 && IsTight(hash.Memory * 1024L))
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        }
+
+        return compare();
+    }
+
+    private static bool IsTight(long needed)
+    {
+        var heap = GC.GetGCMemoryInfo();
+        var taken = Math.Max(heap.TotalCommittedBytes, GC.GetTotalMemory(forceFullCollection: false));
+        return needed > heap.TotalAvailableMemoryBytes / 16 && taken + needed > heap.TotalAvailableMemoryBytes / 3 * 2;
+    }
 }
