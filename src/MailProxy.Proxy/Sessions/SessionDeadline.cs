@@ -2,7 +2,8 @@ namespace MailProxy.Proxy.Sessions;
 
 /// <summary>
 /// Cancels a session that is not logged in at a store yet. This happens when a time limit passes, the client closes the connection, an operator ends the
-/// session, the session is evicted, or the node stops. All reasons share one token, because separate timers and linked tokens for each phase would make logins slower.
+/// session, the session is evicted, or the node stops. All reasons share one token, because separate timers and linked tokens for each phase would make
+/// logins slower.
 /// </summary>
 internal sealed class SessionDeadline : IEvictable, IDisposable
 {
