@@ -18,7 +18,7 @@ internal static class MailboxText
     {
         var at = user.LastIndexOf('@');
         var local = at < 0 ? user : user[..at];
-        return IsDotString(local) || local.StartsWith('"') ? user : $"\"{Escape(local)}\"{user[local.Length..]}";
+        return IsDotString(local) || IsQuoted(local) ? user : $"\"{Escape(local)}\"{user[local.Length..]}";
     }
 
     /// <summary>Returns a user's mailbox for RCPT at a store.</summary>
@@ -105,6 +105,8 @@ internal static class MailboxText
         Array.TrueForAll(
             local.Split('.'),
             atom => atom.Length > 0 && atom.All(c => char.IsAsciiLetterOrDigit(c) || c > '\u007f' || AtomMarks.Contains(c, StringComparison.Ordinal)));
+
+    private static bool IsQuoted(string local) => local.StartsWith('"') && $"\"{Escape(Plain($"{local}@")[..^1])}\"" == local;
 
     private static string Escape(string local)
     {

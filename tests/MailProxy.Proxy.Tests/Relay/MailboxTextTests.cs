@@ -12,11 +12,17 @@ public sealed class MailboxTextTests
     [InlineData("a b\"c\\d@example.org", "\"a b\\\"c\\\\d\"@example.org")]
     [InlineData("a..b@example.org", "\"a..b\"@example.org")]
     [InlineData("jö@example.org", "jö@example.org")]
+    [InlineData("\"a@example.org", "\"\\\"a\"@example.org")]
+    [InlineData("\"a\"@example.net>b\"@example.org", "\"\\\"a\\\"@example.net>b\\\"\"@example.org")]
     public void A_name_is_quoted_where_a_mailbox_needs_it(string user, string mailbox)
     {
         Assert.Equal(mailbox, MailboxText.Of(user));
         Assert.Equal(user, MailboxText.Plain(mailbox));
     }
+
+    [Fact]
+    public void A_name_that_the_directory_has_quoted_stays_as_it_is() =>
+        Assert.Equal("\"a \\\" b\"@example.org", MailboxText.Of("\"a \\\" b\"@example.org"));
 
     [Theory]
     [InlineData("\"a b\"", "a b")]

@@ -69,7 +69,8 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
         var name = _domains.UserOf(whole, delimiters);
 
         // The length is left to the store. SRS makes local parts of more than 64 bytes (RFC 5321 4.5.3.1).
-        return ValueTask.FromResult(whole.Any(static character => char.IsControl(character) || char.IsWhiteSpace(character))
+        // A store reads "alice" in quotes as alice, which would pass her hold and her route.
+        return ValueTask.FromResult(whole.StartsWith('"') || whole.Any(static character => char.IsControl(character) || char.IsWhiteSpace(character))
             ? new LookupResult(LookupOutcome.NoSuchUser, [], "no user can have this name")
             : LookupResult.OfUnlisted(UserOf(name) with { Mailbox = WithDetail(name, whole) }, Untold));
     }

@@ -33,6 +33,7 @@ public sealed class StoreUserDirectoryTests
     [Theory]
     [InlineData("anybody+shop@example.org", LookupOutcome.Found)]
     [InlineData("anybody@example.net", LookupOutcome.NotOurDomain)]
+    [InlineData("\"alice\"@example.org", LookupOutcome.NoSuchUser)]
     public async Task Each_recipient_in_our_domains_is_left_to_the_store(string address, LookupOutcome outcome)
     {
         await using var directory = Create();
