@@ -5,6 +5,9 @@ internal sealed record RelayReply(int Code, string Text)
 {
     private const string Referral = "5.2.900 ";
 
+    // In octets. With the code and CRLF, a line has at most 512 (RFC 5321 4.5.3.1.5).
+    private const int LongestText = 506;
+
     // The status code for "message too big for system" (RFC 3463 3.4).
     private const string TooLargeStatus = "5.3.4 ";
 
@@ -30,7 +33,14 @@ internal sealed record RelayReply(int Code, string Text)
     /// <summary>True if the reply says that a mailbox is full (RFC 3463 3.3).</summary>
     public bool IsFull => Code >= 400 && (this == NoRoom || Text.AsSpan(1).StartsWith(".2.2 ", StringComparison.Ordinal));
 
-    public string Line => string.Create(CultureInfo.InvariantCulture, $"{Code} {Text}\r\n");
+    public string Line
+    {
+        get
+        {
+            System.Text.Unicode.Utf8.FromUtf16(Text, stackalloc byte[LongestText], out var fitting, out _);
+            return string.Create(CultureInfo.InvariantCulture, $"{Code} {Text.AsSpan(0, fitting)}\r\n");
+        }
+    }
 
     public static RelayReply Of(ProxyFailure failure)
     {

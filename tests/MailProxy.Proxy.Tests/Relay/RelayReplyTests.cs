@@ -17,6 +17,17 @@ public sealed class RelayReplyTests
         Assert.StartsWith(status, reply.Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData('a', 500, 512)]
+    [InlineData('a', 501, 512)]
+    [InlineData('€', 500, 510)]
+    public void A_line_is_cut_at_the_limit_of_smtp(char letter, int letters, int octets)
+    {
+        var line = RelayReply.OfStore(new SmtpReply(552, ["5.2.2 " + new string(letter, letters)]), meaning: null).Line;
+        Assert.Equal(octets, System.Text.Encoding.UTF8.GetByteCount(line));
+        Assert.EndsWith($"{letter}\r\n", line, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_referral_becomes_a_temporary_failure_and_does_not_show_its_address()
     {
