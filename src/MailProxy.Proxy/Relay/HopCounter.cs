@@ -35,7 +35,7 @@ internal sealed class HopCounter
                 // An empty line ends the header.
                 _isOver = _lineLength == 0;
                 _lineLength = 0;
-                _matched = 0;
+                (_matched, _ownMatched) = (0, 0);
                 continue;
             }
 
@@ -46,7 +46,7 @@ internal sealed class HopCounter
 
             HasEightBit |= octet > 0x7F;
 
-            if (_matched == _lineLength && _matched < Name.Length && (octet | 0x20) == (Name[_matched] | 0x20) && ++_matched == Name.Length)
+            if (_matched == _lineLength && _matched < Name.Length && char.ToLowerInvariant((char)octet) == Name[_matched] && ++_matched == Name.Length)
             {
                 Hops++;
             }

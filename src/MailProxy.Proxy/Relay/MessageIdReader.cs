@@ -44,10 +44,15 @@ internal sealed class MessageIdReader
             }
 
             var end = octets.IndexOf((byte)'\n');
-            var line = (end < 0 ? octets : octets[..end]).TrimEnd((byte)'\r');
-            line = line[..Math.Min(line.Length, Longest - _length)];
-            line.CopyTo(_field.AsSpan(_length));
-            (_length, _isAtLineStart) = (_length + line.Length, end >= 0);
+            foreach (var octet in end < 0 ? octets : octets[..end])
+            {
+                if (octet != '\r' && _length < Longest)
+                {
+                    _field[_length++] = octet;
+                }
+            }
+
+            _isAtLineStart = end >= 0;
             octets = end < 0 ? [] : octets[(end + 1)..];
         }
     }

@@ -66,6 +66,7 @@ public sealed class MailHistoryTests
     [InlineData("Resent-Message-ID: <no@b>\nMESSAGE-ID: a@b \n\n", "a@b")]
     [InlineData("Subject: x\r\n\r\nMessage-ID: <body@b>\r\n", "")]
     [InlineData("Message-ID : <a@b>\r\n", "a@b")]
+    [InlineData("Message-ID: <a\r@b>\r\n", "a@b")]
     public void The_message_id_is_found_however_the_message_is_cut(string message, string id)
     {
         var (random, octets) = (new Random(1), Encoding.ASCII.GetBytes(message));
