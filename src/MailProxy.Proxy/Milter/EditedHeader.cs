@@ -21,6 +21,12 @@ internal sealed class EditedHeader(List<HeaderField> fields)
     /// <param name="hasLeadingSpace">True if the milter's values include the space after the colon.</param>
     public void Apply(MilterReply change, bool hasLeadingSpace)
     {
+        // The next server would take a field without a name for the start of the body.
+        if (!change.Text.Any(IsOfName))
+        {
+            return;
+        }
+
         switch (change.Verb)
         {
             case MilterVerb.AddHeader when fields.Count < MostFields:
@@ -109,11 +115,13 @@ internal sealed class EditedHeader(List<HeaderField> fields)
         }
     }
 
+    private static bool IsOfName(char character) => character is > ' ' and <= '~' and not ':';
+
     // Milters fold long fields with LF alone. A continuation line that does not begin with a blank or tab gets a tab.
     private static HeaderField Format(MilterReply change, bool hasLeadingSpace)
     {
         var text = new StringBuilder(change.Text.Length + change.More.Length + 8);
-        foreach (var character in change.Text.Where(static character => character is > ' ' and <= '~' and not ':'))
+        foreach (var character in change.Text.Where(IsOfName))
         {
             text.Append(character);
         }

@@ -34,6 +34,17 @@ public sealed class EditedHeaderTests
         Assert.True(header.IsEdited);
     }
 
+    [Theory]
+    [InlineData(MilterVerb.AddHeader)]
+    [InlineData(MilterVerb.InsertHeader)]
+    [InlineData(MilterVerb.ChangeHeader)]
+    public void A_field_without_a_name_is_not_added_because_it_would_end_the_header(MilterVerb verb)
+    {
+        var header = new EditedHeader(HeaderFieldReader.Read(Encoding.Latin1.GetBytes(Header)));
+        header.Apply(new(verb, 1, "\t:", "value", []), hasLeadingSpace: false);
+        Assert.Equal(Header + "\r\n", Encoding.Latin1.GetString(header.ToOctets().Span));
+    }
+
     // An inserted header field gets the same position as it would in Postfix.
     [Theory]
     [InlineData("0", "X0|Ours|Received|Subject|Received")]
