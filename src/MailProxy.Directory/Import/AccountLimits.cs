@@ -151,7 +151,7 @@ internal sealed partial class AccountLimits(ImportedUsers users, int line, DateT
                 }
             }
         }
-        catch (JsonException)
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
             users.Error(line, $"the column {name} is not valid JSON, and may limit the login; with mysql -B, add --raw");
         }

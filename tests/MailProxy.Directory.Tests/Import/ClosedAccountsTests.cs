@@ -111,6 +111,7 @@ public sealed class ClosedAccountsTests
     [InlineData("expires", "03/04/2025")]
     [InlineData("enableimap", "7")]
     [InlineData("attributes", "{imap_access")]
+    [InlineData("attributes", "\"{\"\"imap_access\"\":\"\"\\ud800\"\"}\"")]
     public void A_value_that_may_close_the_account_must_be_understood(string heading, string value) =>
         Assert.Contains($"column {heading}", Assert.Single(Csv($"user,password,{heading}\na,secret,{value}").Errors), StringComparison.Ordinal);
 

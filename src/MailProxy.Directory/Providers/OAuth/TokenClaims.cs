@@ -30,8 +30,9 @@ internal sealed class TokenClaims
             using var document = JsonDocument.Parse(json, Strict);
             return document.RootElement.ValueKind == JsonValueKind.Object ? new TokenClaims(document.RootElement.Clone()) : null;
         }
-        catch (JsonException)
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
+            // .NET throws InvalidOperationException for a name that is not Unicode.
             return null;
         }
     }

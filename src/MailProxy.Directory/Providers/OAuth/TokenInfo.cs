@@ -28,6 +28,19 @@ internal static class TokenInfo
     /// <summary>Translates the answer into the form of RFC 7662 2.2. Returns null if the answer is not valid.</summary>
     public static TokenClaims? Read(HttpStatusCode status, byte[] body, DateTimeOffset now)
     {
+        try
+        {
+            return Translate(status, body, now);
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
+        {
+            // A name or a text is not Unicode.
+            return null;
+        }
+    }
+
+    private static TokenClaims? Translate(HttpStatusCode status, byte[] body, DateTimeOffset now)
+    {
         if (TokenClaims.TryParse(body) is null || JsonNode.Parse(body) is not JsonObject said)
         {
             return null;

@@ -156,7 +156,7 @@ internal sealed class StoreSaslExchange
             Error = status.Length is > 0 and <= LongestStatus && status.All(character => char.IsAsciiLetterOrDigit(character) || character is '_' or '-')
                 ? $" ({status})" : "";
         }
-        catch (JsonException)
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
             // A challenge that is not JSON can be ignored. The store's final answer says whether the login succeeded.
         }

@@ -66,6 +66,18 @@ public abstract class BearerDialogueSuite(RigTransport on)
     }
 
     [Fact]
+    public async Task An_error_that_is_not_unicode_is_answered_too()
+    {
+        await using var rig = new ProxyRig(on);
+        var (welcome, store) = await ImapAsync(rig, "SASL-IR AUTH=OAUTHBEARER", "tok");
+        await store.ExpectAsync("L AUTHENTICATE *");
+        await store.SendLineAsync("+ " + Convert.ToBase64String("""{"status":"\ud800"}"""u8));
+        await store.ExpectAsync("AQ==");
+        await store.SendLineAsync("L NO [AUTHENTICATIONFAILED] no");
+        AssertRefused(await welcome, "AUTHENTICATIONFAILED");
+    }
+
+    [Fact]
     public async Task Imap_uses_xoauth2_if_the_store_offers_nothing_else()
     {
         await using var rig = new ProxyRig(on);
