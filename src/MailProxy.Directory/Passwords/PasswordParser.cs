@@ -90,7 +90,7 @@ public static class PasswordParser
             return CryptHash.Explain(scheme, value);
         }
 
-        if (scheme.StartsWith("PBKDF2", StringComparison.Ordinal))
+        if (scheme is "PBKDF2" or "PBKDF2-SHA1" or "PBKDF2-SHA256" or "PBKDF2-SHA512" or "PBKDF2_SHA256")
         {
             return $"is not a {{{scheme}}} hash of 1 to {PasswordLimits.Pbkdf2Rounds} rounds as 'doveadm pw' or 'slappasswd' print it";
         }

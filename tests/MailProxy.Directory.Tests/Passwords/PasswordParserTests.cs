@@ -88,6 +88,7 @@ public sealed class PasswordParserTests
     [InlineData("{CRYPT}hunter2")]
     [InlineData("{PBKDF2}hunter2")]
     [InlineData("{PBKDF2.hunter2}x")]
+    [InlineData("{PBKDF2hunter2}x")]
     public void A_reason_does_not_repeat_the_password(string stored)
     {
         Assert.False(PasswordParser.TryParse(stored, out _, out var error));
