@@ -40,6 +40,7 @@ public sealed class BasicCredentialsTests
     [InlineData("alice:sec\r\nret")]
     [InlineData("alice\t:secret")]
     [InlineData("alice:\u007f")]
+    [InlineData("al\u0085ice:secret")]
     public void Control_characters_and_missing_parts_are_refused(string text) => Assert.Null(BasicCredentials.TryParse("Basic " + Encode(text)));
 
     [Theory]

@@ -50,9 +50,14 @@ internal sealed record BasicCredentials(string User, Secret Password)
         }
 
         // Some programs write Latin-1, although the server has asked for UTF-8.
-        return Utf8.IsValid(octets)
-            ? new BasicCredentials(Encoding.UTF8.GetString(octets[..colon]), new Secret(octets[(colon + 1)..].ToArray()))
-            : new BasicCredentials(
-                Encoding.Latin1.GetString(octets[..colon]), new Secret(Encoding.Convert(Encoding.Latin1, Encoding.UTF8, octets[(colon + 1)..].ToArray())));
+        var encoding = Utf8.IsValid(octets) ? Encoding.UTF8 : Encoding.Latin1;
+        var user = encoding.GetString(octets[..colon]);
+        if (user.Any(char.IsControl))
+        {
+            return null;
+        }
+
+        var password = octets[(colon + 1)..].ToArray();
+        return new BasicCredentials(user, new Secret(encoding == Encoding.UTF8 ? password : Encoding.Convert(encoding, Encoding.UTF8, password)));
     }
 }
