@@ -39,7 +39,9 @@ internal static class DomainForms
 
         try
         {
-            return Mapping.GetUnicode(domain);
+            // Punycode can hide control characters from the checks of a name.
+            var letters = Mapping.GetUnicode(domain);
+            return letters.Any(char.IsControl) ? domain : letters;
         }
         catch (ArgumentException)
         {
