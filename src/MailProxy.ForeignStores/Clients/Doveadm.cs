@@ -118,11 +118,27 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
         return new($": {PrintableText.Of(string.Join("; ", ours))}", isLocked);
     }
 
+    // JsonNode decodes names and texts at their first use. Writing them makes that fail here, and not in a caller.
+    private static JsonNode? Parse(string json)
+    {
+        try
+        {
+            var node = JsonNode.Parse(json, documentOptions: new() { AllowDuplicateProperties = false });
+            _ = node?.ToJsonString();
+            return node;
+        }
+        catch (InvalidOperationException)
+        {
+            throw new JsonException("a text is not Unicode");
+        }
+    }
+
     private static DoveadmAnswer Read(JsonNode? answer)
     {
         if (answer is JsonArray and [JsonValue kind, { } value, ..] && kind.ToString() == "doveadmResponse")
         {
-            return new(value, 0);
+            var hasOddRow = value is JsonArray rows && rows.Any(row => row is not JsonObject);
+            return hasOddRow ? throw new JsonException("a row is not an object") : new(value, 0);
         }
 
         var error = answer is JsonArray and [_, JsonObject given, ..] ? given : [];
@@ -173,7 +189,7 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
             using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
             return response.StatusCode == HttpStatusCode.Unauthorized
                 ? throw new MoveException($"{store} refuses the password in Admin:DoveadmPasswordFile. Compare it with Dovecot's doveadm_password")
-                : JsonNode.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(either.Token)) is JsonArray all
+                : Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(either.Token)) is JsonArray all
                     && all.Count == commands.Count
                 ? [.. all.Select(Read)]
                 : throw new JsonException("the answer is not doveadm's");

@@ -52,7 +52,7 @@ internal sealed class DovecotFiles(Doveadm doveadm, string user)
         if (_home is null)
         {
             var answer = await doveadm.RunAsync("user", new() { ["userMask"] = new JsonArray(user), ["field"] = "home" }, stop);
-            _home = $"{(answer.Rows as JsonObject)?[user]?["home"]}".TrimEnd('/');
+            _home = $"{((answer.Rows as JsonObject)?[user] as JsonObject)?["home"]}".TrimEnd('/');
         }
 
         return _home;

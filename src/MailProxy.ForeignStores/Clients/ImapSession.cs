@@ -131,10 +131,11 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
     /// <summary>Returns a message of the open folder, or null if it is gone.</summary>
     public async Task<(byte[] Content, DateTimeOffset Date)?> FetchAsync(uint uid, CancellationToken stop)
     {
-        byte[] content = [];
+        // The buffer grows with what comes, whatever length the store announces.
+        var content = new MemoryStream();
         DateTimeOffset? date = null;
         var answer = await imap.FetchAsync(
-            uid.ToString(CultureInfo.InvariantCulture), length => Task.FromResult<Stream>(new MemoryStream(content = new byte[length])),
+            uid.ToString(CultureInfo.InvariantCulture), _ => Task.FromResult<Stream>(content = new MemoryStream()),
             items => Task.FromResult(date = DateOf(items)), stop);
         if (TellsOfExpunge(answer))
         {
@@ -142,7 +143,7 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
         }
 
         Require(answer, $"UID {uid}");
-        return date is null ? null : (content, date.Value);
+        return date is null ? null : (content.ToArray(), date.Value);
     }
 
     /// <summary>Opens a folder with the right to change it, and lists it anew. End with <see cref="LeaveAsync"/>.</summary>
