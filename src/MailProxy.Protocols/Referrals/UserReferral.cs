@@ -106,7 +106,7 @@ public sealed record UserReferral(string User, string Host, int? Port)
             port = number;
         }
 
-        return host.Length is > 0 and <= LongestHost && Uri.CheckHostName(host) != UriHostNameType.Unknown;
+        return IsPlain(host, LongestHost) && Uri.CheckHostName(host) != UriHostNameType.Unknown;
     }
 
     private static bool IsPlain(string text, int limit) => text.Length > 0 && text.Length <= limit && !text.Any(char.IsControl);

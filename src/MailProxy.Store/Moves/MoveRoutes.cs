@@ -375,7 +375,7 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         Checked(request.Move);
         CheckedHold(request.Hold);
         if (request.To is not { Store.Length: > 0, Host: { Length: > 0 and <= 255 } host } to || Uri.CheckHostName(host) == UriHostNameType.Unknown
-            || to.Store.Any(char.IsControl) || new[] { to.ImapPort, to.Pop3Port, to.LmtpPort }.Any(port => port is < 1 or > 65_535))
+            || (to.Store + host).Any(char.IsControl) || new[] { to.ImapPort, to.Pop3Port, to.LmtpPort }.Any(port => port is < 1 or > 65_535))
         {
             return Problem(400, "Bad target", "Give to.store, to.host (a host name or an address) and the ports, each between 1 and 65535 or null.");
         }

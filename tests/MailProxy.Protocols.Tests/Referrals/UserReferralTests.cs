@@ -60,6 +60,7 @@ public sealed class UserReferralTests
     [InlineData("REFERRAL/@store-2")]
     [InlineData("5.2.900 alice@store-2")]
     [InlineData("5.2.900 <alice>")]
+    [InlineData("5.2.900 <alice@[::1%\u001b]:24>")]
     [InlineData("5.2.1 <alice@store-2:24>")]
     public void Other_texts_are_no_referrals(string text)
     {

@@ -201,6 +201,7 @@ public sealed class MoveStepsTests : TwoStores
     [InlineData("store-2", "two words")]
     [InlineData("store-2", "[x]\r\n")]
     [InlineData("store-2", "")]
+    [InlineData("store-2", "::1%\r\n")]
     public async Task Bad_targets_are_refused(string store, string host)
     {
         var hold = await HoldAsync("m-1", 60);

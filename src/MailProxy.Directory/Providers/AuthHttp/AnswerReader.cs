@@ -121,7 +121,7 @@ internal static class AnswerReader
         if (string.IsNullOrEmpty(port))
         {
             home = isAddress ? null : host;
-            return isAddress ? $"it sent Auth-Server: {host} without Auth-Port" : null;
+            return isAddress ? $"it sent Auth-Server: {HeaderText.Printable(host, 100)} without Auth-Port" : null;
         }
 
         if (!int.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number) || number is < 1 or > 65535)

@@ -89,7 +89,8 @@ internal static class StoreInstanceReader
     /// <summary>Says why the instance's address or TLS mode cannot be used, or returns null if both are valid.</summary>
     internal static string? ConnectionProblem(ServiceHealth instance) =>
         Tls(instance.Service.Meta) is null ? $"meta tls '{instance.Service.Meta!["tls"]}' is unknown: use none, starttls or implicit"
-        : Uri.CheckHostName(AddressOf(instance)) == UriHostNameType.Unknown ? $"the address '{AddressOf(instance)}' is neither a host name nor an IP address"
+        : Uri.CheckHostName(AddressOf(instance)) == UriHostNameType.Unknown || AddressOf(instance).Any(char.IsControl)
+            ? $"the address '{AddressOf(instance)}' is neither a host name nor an IP address"
         : null;
 
     // If the metadata does not say otherwise, TLS is required. So the proxy never sends passwords in clear just because an operator forgot the meta key "tls".

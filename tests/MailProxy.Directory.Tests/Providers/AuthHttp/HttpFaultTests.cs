@@ -27,6 +27,7 @@ public sealed class HttpFaultTests
         { Answer(Yes, "Auth-Server: 192.0.2.1", "Auth-Port: 65536"), "which is not a port" },
         { Answer(Yes, "Auth-Server: 192.0.2.1", "Auth-Port: +143"), "which is not a port" },
         { Answer(Yes, "Auth-Server: 192.0.2.1"), "Auth-Server: 192.0.2.1 without Auth-Port" },
+        { Answer(Yes, "Auth-Server: ::1%\u0085x"), "Auth-Server: ::1% x without Auth-Port" },
         { Answer(Yes, "Auth-Port: 143"), "Auth-Port without Auth-Server" },
         { Answer(Yes, "Auth-Server: 1", "Auth-Port: 143"), "neither an address nor a name" },
         { Answer(Yes, "Auth-Server: 0.0.0.0", "Auth-Port: 143"), "neither an address nor a name" },
