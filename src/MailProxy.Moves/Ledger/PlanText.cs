@@ -28,7 +28,7 @@ internal static class PlanText
         }
 
         problem = (document.From is null ? null : StoreId.Problem(document.From))
-            ?? (document.To ?? []).Select(StoreId.Problem).FirstOrDefault(found => found is not null);
+            ?? (document.To ?? []).Select(store => StoreId.Problem(store ?? "")).FirstOrDefault(found => found is not null);
         if (problem is not null)
         {
             return false;

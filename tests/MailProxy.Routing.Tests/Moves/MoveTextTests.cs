@@ -44,6 +44,13 @@ public sealed class MoveTextTests
         Assert.Contains(part, problem, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_plan_with_null_for_a_store_is_refused()
+    {
+        Assert.False(PlanText.TryRead("drain-a", """{"from":"a","to":[null]}"""u8, out _, out var problem));
+        Assert.Contains("store id", problem, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(64, true)]
     [InlineData(65, false)]
