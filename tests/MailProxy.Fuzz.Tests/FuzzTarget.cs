@@ -1,3 +1,4 @@
+using MailProxy.Fuzz.Tests.Parsers;
 using MailProxy.Fuzz.Tests.Protocols;
 using MailProxy.Fuzz.Tests.Store;
 
@@ -6,7 +7,21 @@ namespace MailProxy.Fuzz.Tests;
 /// <summary>Some parsers, and how to feed them. Every exception that leaves <see cref="Run"/> is a finding.</summary>
 internal abstract class FuzzTarget : IDisposable
 {
-    public static OrderedDictionary<string, Func<FuzzTarget>> All { get; } = new()
+    /// <summary>The targets whose seeded property tests are in this project.</summary>
+    public static OrderedDictionary<string, Func<ParserTarget>> OfParsers { get; } = new()
+    {
+        ["proxy-commands"] = ClientCommands.Target,
+        ["proxy-messages"] = MessageHeaders.Target,
+        ["proxy-replies"] = StoreReplies.Target,
+        ["tls-http"] = TlsAndHttp.Target,
+        ["directory-answers"] = DirectoryAnswers.Target,
+        ["users-files"] = UsersFiles.Target,
+        ["consul"] = ConsulValues.Target,
+        ["foreign-stores"] = ForeignAnswers.Target,
+    };
+
+    public static OrderedDictionary<string, Func<FuzzTarget>> All { get; } = new(
+        OfParsers.Select(target => KeyValuePair.Create<string, Func<FuzzTarget>>(target.Key, target.Value)))
     {
         ["protocols-imap"] = ImapGrammar.Target,
         ["protocols-smtp"] = SmtpGrammar.Target,
@@ -22,6 +37,9 @@ internal abstract class FuzzTarget : IDisposable
 
     /// <summary>The beginnings of the names of the types whose coverage counts, without "MailProxy.". Code of background threads would only add noise.</summary>
     public abstract string[] Traced { get; }
+
+    /// <summary>The names of the assemblies that have the traced types.</summary>
+    public IEnumerable<string> TracedAssemblies => Traced.Select(prefix => $"MailProxy.{prefix.Split('.')[0]}").Distinct();
 
     /// <summary>How many octets a run may allocate: a fixed number, and a number for each octet of the input.</summary>
     public abstract (long Fixed, long PerOctet) Allowance { get; }

@@ -1,9 +1,15 @@
+using System.Reflection;
+using MailProxy.Testing.Fuzzing;
+
 namespace MailProxy.Fuzz.Tests;
 
 /// <summary>Keeps the targets of <c>tests/chaos/fuzz</c> usable. All tests are in one class, so that they do not run in parallel.</summary>
 public sealed class FuzzTargetTests
 {
     public static TheoryData<string> Names => [.. FuzzTarget.All.Keys];
+
+    public static TheoryData<string, string> ParserChecks =>
+        [.. FuzzTarget.OfParsers.SelectMany(target => target.Value().Checks.Select(check => (target.Key, check.Name)))];
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -19,6 +25,28 @@ public sealed class FuzzTargetTests
             target.Reset();
             target.Run(seed);
         });
+    }
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void A_target_traces_types_that_exist(string name)
+    {
+        using var target = FuzzTarget.All[name]();
+        var types = target.TracedAssemblies.SelectMany(assembly => Assembly.Load(assembly).GetTypes()).Select(type => type.FullName!).ToList();
+
+        Assert.All(target.Traced, prefix => Assert.True(types.Exists(type => type.StartsWith($"MailProxy.{prefix}", StringComparison.Ordinal)), prefix));
+    }
+
+    [Theory]
+    [MemberData(nameof(ParserChecks))]
+    public void A_parser_keeps_its_properties_for_mutations_of_valid_input(string name, string parser)
+    {
+        using var target = FuzzTarget.OfParsers[name]();
+        var check = target.Checks.Single(check => check.Name == parser);
+        var fuzzer = new Fuzzer([.. check.Seeds], [.. target.Words()]) { Rounds = 2_000 };
+
+        Assert.All(check.Seeds, seed => Assert.True(check.Run(Encoding.Latin1.GetBytes(seed), new Random(1)), "The parser refuses this seed."));
+        fuzzer.Run((octets, random) => check.Run(octets, random) ? $"accepted {octets.Length}" : "refused");
     }
 
     [Fact]

@@ -31,7 +31,7 @@ internal static class Program
     private static int Prepare(string name, string folder)
     {
         using var target = FuzzTarget.All[name]();
-        var seeds = Directory.CreateDirectory(Path.Combine(folder, "seeds")).FullName;
+        var seeds = System.IO.Directory.CreateDirectory(Path.Combine(folder, "seeds")).FullName;
         foreach (var (number, seed) in target.Seeds().DistinctBy(Convert.ToHexString).Index())
         {
             File.WriteAllBytes(Path.Combine(seeds, $"{number:d4}"), seed);
@@ -41,10 +41,10 @@ internal static class Program
             Path.Combine(folder, "words"),
             target.Words().Concat(["\r\n", "4294967295", "2147483648", "9223372036854775807"]).Where(word => word.Length is > 1 and <= 32).Distinct()
                 .Select(word => $"\"{string.Concat(Encoding.Latin1.GetBytes(word).Select(octet => $"\\x{octet:x2}"))}\""));
-        foreach (var assembly in (string[])["MailProxy.Protocols.dll", "MailProxy.Store.dll"])
+        foreach (var assembly in target.TracedAssemblies)
         {
             SharpFuzz.Fuzzer.Instrument(
-                Path.Combine(folder, "program", assembly),
+                Path.Combine(folder, "program", $"{assembly}.dll"),
                 type => target.Traced.Any(prefix => type.StartsWith($"MailProxy.{prefix}", StringComparison.Ordinal)), SharpFuzz.Options.Value);
         }
 

@@ -12,7 +12,7 @@ internal static partial class SourceStrings
 
     /// <param name="pattern">A folder and a pattern for file names, such as <c>tests/MailProxy.Store.Tests/Mime/*</c>.</param>
     public static IEnumerable<string> In(string pattern) =>
-        Directory.GetFiles(Path.Combine(Root, Path.GetDirectoryName(pattern)!), Path.GetFileName(pattern) + ".cs", SearchOption.AllDirectories)
+        System.IO.Directory.GetFiles(Path.Combine(Root, Path.GetDirectoryName(pattern)!), Path.GetFileName(pattern) + ".cs", SearchOption.AllDirectories)
             .Order(StringComparer.Ordinal).SelectMany(file => Literal().Matches(File.ReadAllText(file, Encoding.Latin1))).Select(TextOf)
             .Where(text => text.Length > 0).Distinct();
 

@@ -5,9 +5,9 @@ using MailProxy.Testing.Fuzzing;
 
 namespace MailProxy.Fuzz.Tests.Protocols;
 
-/// <summary>Several parsers of MailProxy.Protocols. The input's first octet chooses the check that gets the rest.</summary>
+/// <summary>Several parsers of MailProxy.Protocols. Their seeded tests are in MailProxy.Protocols.Tests.</summary>
 /// <param name="folders">The parsers' folders, for the dictionary.</param>
-internal sealed class GrammarTarget(string[] folders, GrammarCheck[] checks) : FuzzTarget
+internal sealed class GrammarTarget(string[] folders, GrammarCheck[] checks) : ChoiceTarget<GrammarCheck>(checks)
 {
     public delegate ReadStatus Reader(in ReadOnlySequence<byte> buffer, out object? result, out SequencePosition end);
 
@@ -53,19 +53,12 @@ internal sealed class GrammarTarget(string[] folders, GrammarCheck[] checks) : F
         return status;
     }
 
-    public override IEnumerable<byte[]> Seeds() =>
-        checks.SelectMany((check, number) => check.Seeds().Select(seed => Encoding.Latin1.GetBytes((char)number + seed)));
-
     public override IEnumerable<string> Words() =>
-        folders.SelectMany(folder => SourceStrings.WordsIn($"src/MailProxy.Protocols/{folder}/*")).Concat(checks.SelectMany(check => check.Words));
+        folders.SelectMany(folder => SourceStrings.WordsIn($"src/MailProxy.Protocols/{folder}/*")).Concat(Checks.SelectMany(check => check.Words));
 
-    public override void Run(byte[] input)
-    {
-        if (input.Length > 0)
-        {
-            checks[input[0] % checks.Length].Run(input[1..], Trial.RandomOf(input));
-        }
-    }
+    protected override IEnumerable<string> SeedsOf(GrammarCheck check) => check.Seeds();
+
+    protected override void Run(GrammarCheck check, byte[] octets, Random random) => check.Run(octets, random);
 }
 
 internal sealed record GrammarCheck(Func<IEnumerable<string>> Seeds, Action<byte[], Random> Run)

@@ -17,7 +17,7 @@ internal sealed class BackupTarget : FuzzTarget
     private string _prefix = "";
 
     public override string[] Traced =>
-        ["Store.Engine.Transfer", "Store.Engine.Repair", "Store.Engine.Maildir.MaildirNames", "Store.Engine.State.MailboxName", "Store.Engine.Changes.Keywords"];
+        ["Store.Engine.Transfer", "Store.Engine.Repair", "Store.Engine.Maildir.MaildirNames", "MoveApi", "Store.Engine.Changes.Keywords"];
 
     public override (long Fixed, long PerOctet) Allowance => (16 << 20, 2_000);
 

@@ -78,7 +78,7 @@ internal sealed class HeapTarget : FuzzTarget
 
         var folders = new StoreFolders(_folder.File("data"));
         using var files = new HeapFiles(folders);
-        Directory.CreateDirectory(files.Folder);
+        System.IO.Directory.CreateDirectory(files.Folder);
         var last = input[0] % 4 == 1 ? 2u : 1u;
         File.WriteAllBytes(files.PathOf(last, HeapFiles.Segment), []);
         File.WriteAllBytes(files.PathOf(1, input[0] % 4 == 2 ? HeapFiles.Checkpoint : HeapFiles.Segment), Coverage.Without(() => Seal(input[1..])));
@@ -135,9 +135,9 @@ internal sealed class HeapTarget : FuzzTarget
 
     private static void Remove(string folder)
     {
-        if (Directory.Exists(folder))
+        if (System.IO.Directory.Exists(folder))
         {
-            Directory.Delete(folder, recursive: true);
+            System.IO.Directory.Delete(folder, recursive: true);
         }
     }
 }

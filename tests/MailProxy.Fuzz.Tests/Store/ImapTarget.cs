@@ -31,7 +31,7 @@ internal sealed partial class ImapTarget : FuzzTarget, ILogger
         _access = new(new() { MasterUser = "master", MasterPasswordFile = _folder.File("password"), AllowClearText = true }, null);
     }
 
-    public override string[] Traced => ["Store.Imap", "Store.Mime.MessageSections", "Store.Engine.State.MailboxName", "Protocols.Imap", "Protocols.Sasl"];
+    public override string[] Traced => ["Store.Imap", "Store.Mime.MessageSections", "MoveApi.MailboxName", "Protocols.Imap", "Protocols.Sasl"];
 
     public override (long Fixed, long PerOctet) Allowance => (16 << 20, 1_000);
 

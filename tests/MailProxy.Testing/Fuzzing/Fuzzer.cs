@@ -14,14 +14,15 @@ public sealed class Fuzzer(IReadOnlyList<string> seeds, IReadOnlyList<string> wo
     /// <summary>The longest input of a check. The oracles are too slow for much longer ones.</summary>
     public const int LengthLimit = 2_048;
 
-    // With this many rounds, all fuzz targets of a project together take a few seconds.
-    private const int Rounds = 20_000;
     private const int CorpusLimit = 2_000;
 
     private static readonly string[] Edges =
         ["\r", "\n", "\r\n", ".", "\r\n.\r\n", "\0", " ", "\t", "\x7F", "\x80", "\xFF", "\xC2\x85", "\xC3\xA9", "\xED\xA0\x80", "\xF0\x9F\x98\x80", "\x1A"];
 
     private static readonly AsyncLocal<Action<Fuzzer, Func<byte[], Random, string>>?> Collector = new();
+
+    /// <summary>The number of mutations. With the default, all fuzz tests of a project together take a few seconds.</summary>
+    public int Rounds { get; init; } = 20_000;
 
     public IReadOnlyList<string> Seeds => seeds;
 
