@@ -39,10 +39,13 @@ internal static class ConsulValues
             new("slots", Slots,
                 """{"count":16,"countWas":8,"epoch":2,"weights":{"a":1,"b":2},"ranges":[{"from":0,"to":7,"store":"a"},{"from":9,"to":15,"store":"b"}]}"""),
             new("places", Places,
-                $$"""{"epoch":7,"by":"p","servers":[{"name":"a","state":"up","since":{{Time}},"places":"0-5,9"},{"name":"b","state":"leaving","why":"x","gets":"0-2","fence":3,"spared":true}]}""",
-                $$"""{"epoch":1,"spread":"standby","nextSpread":"one","nodes":[{"name":"a","state":"up","places":"0-15","behind":true,"served":false,"failed":{{Time}}}]}"""),
+                $$"""{"epoch":7,"by":"p","servers":[{"name":"a","state":"up","since":{{Time}},"places":"0-5,9"},"""
+                + """{"name":"b","state":"leaving","why":"x","gets":"0-2","fence":3,"spared":true}]}""",
+                """{"epoch":1,"spread":"standby","nextSpread":"one","""
+                + $$""" "nodes":[{"name":"a","state":"up","places":"0-15","behind":true,"served":false,"failed":{{Time}}}]}"""),
             new("move", Move,
-                $$"""{"user":"alice@example.org","from":"a","to":"b","step":"{{MoveText.NameOf(default)}}","started":{{Time}},"operator":"joe","epoch":2,"via":"cp","toKind":"dovecot"}"""),
+                $$"""{"user":"alice@example.org","from":"a","to":"b","step":"{{MoveText.NameOf(default)}}","started":{{Time}},"""
+                + """ "operator":"joe","epoch":2,"via":"cp","toKind":"dovecot"}"""),
             new("plan", Plan, $$"""{"from":"a","to":["b","c"],"weights":{"b":1},"started":{{Time}},"operator":"joe","users":7}"""),
             new("copy record", Copies, "7 12 INBOX\r\n8 1 0a1b2c3d\r\nmove=a1\r\nlisted\r\nsettled=7=3=INBOX\r\nmerged=7=12\r\n=00000000000000ff\r\n"),
             new("proxy's reports", Reports,

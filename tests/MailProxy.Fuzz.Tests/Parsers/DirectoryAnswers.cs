@@ -30,7 +30,8 @@ internal static partial class DirectoryAnswers
                 "200\nAuth-Status:OK\nAuth-Server:[fe80::1%1]\nAuth-Port:993", "204\nAuth-Status:OK\nAuth-Server:store_1",
                 "403\nAuth-Status:Invalid login\nAuth-Wait:3\nAuth-Error-Code:535 5.7.8", "200\nAuth-Status:WAIT\nAuth-Wait:1"),
             new("LDAP's details", LdapDetails,
-                "member;range=0-1499", "80090308: LdapErr: AcceptSecurityContext error, data 775, v4563", "\u0030\u0008\u00A0\u0003\u0080\u0001\u0005\u0081\u0001\0"),
+                "member;range=0-1499", "80090308: LdapErr: AcceptSecurityContext error, data 775, v4563",
+                "\u0030\u0008\u00A0\u0003\u0080\u0001\u0005\u0081\u0001\0"),
             new("LDAP's names", LdapNames, "Alice+shop@Example.org", "j\xC3\xB6rg@b\xC3\xBC" + "cher.example", "a*(b)@xn--bcher-kva.example", "bob"),
             new("claims", Claims,
                 """{"sub":"alice","aud":["mail","web"],"scope":"imap smtp","exp":1900000000,"email_verified":"true"}""",
@@ -113,10 +114,11 @@ internal static partial class DirectoryAnswers
     {
         var text = Encoding.UTF8.GetString(octets);
         var isRange = ValueRange.TryParse(text, out var range);
-        if (range.Next is { } next)
+        Assert.InRange(range.Next ?? 1, 1, int.MaxValue);
+        if (range.Next is < int.MaxValue and var next)
         {
-            Assert.True(next > 0);
-            Assert.True(next == int.MaxValue || (ValueRange.TryParse(ValueRange.From(range.Attribute, next), out var rest) && rest == new ValueRange(range.Attribute, null)));
+            Assert.True(ValueRange.TryParse(ValueRange.From(range.Attribute, next), out var rest));
+            Assert.Equal(range with { Next = null }, rest);
         }
 
         var (verdict, error) = (ActiveDirectoryError.Parse(text), PolicyControl.ErrorOf(octets));

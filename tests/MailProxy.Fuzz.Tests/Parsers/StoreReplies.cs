@@ -3,6 +3,7 @@ using MailProxy.Protocols.Sieve;
 using MailProxy.Proxy;
 using MailProxy.Proxy.Failures;
 using MailProxy.Proxy.Imap;
+using MailProxy.Proxy.Pop3;
 using MailProxy.Proxy.Relay;
 using MailProxy.Proxy.Replies;
 using MailProxy.Proxy.Submission;
@@ -21,7 +22,7 @@ internal static class StoreReplies
     public static ParserTarget Target() => new(
         [
             "Proxy.Replies", "Proxy.Relay.RelayReply", "Proxy.Imap", "Proxy.Submission.Smtp", "Proxy.Transcripts", "Protocols.Smtp", "Protocols.Imap",
-            "Protocols.Pop3", "Protocols.Sieve",
+            "Proxy.Pop3", "Protocols.Pop3", "Protocols.Sieve",
         ],
         ["Proxy/Replies/*", "Proxy/Relay/RelayReply", "Proxy/Imap/ImapStoreResponse", "Proxy/Imap/ImapAlerts", "Proxy/Submission/SmtpExtensions"],
         [
@@ -33,6 +34,7 @@ internal static class StoreReplies
                 "* OK [CAPABILITY IMAP4rev1 SASL-IR AUTH=PLAIN] Dovecot ready.\r\n", "* CAPABILITY IMAP4rev2 LITERAL+\r\n",
                 "* OK [ALERT] Quota is at 95%\r\n", "a NO [LIMIT] Too many connections\r\n", "a NO [CONTACTADMIN] Call us\r\n"),
             new("POP3", Pop3, "-ERR [IN-USE] Mailbox is locked\r\n", "-ERR [SYS/TEMP] Later\r\n", "+OK Logged in.\r\n"),
+            new("POP3's capabilities", Capabilities, "+OK\r\nSTLS\r\nsasl LOGIN  plain\r\n.\r\n+OK\r\n"),
             new("ManageSieve", Sieve, "NO (TRYLATER) \"Later\"\r\n", "NO (QUOTA) {4}\r\nFull\r\n", "OK (SASL \"dj1h\")\r\n"),
         ]);
 
@@ -87,6 +89,27 @@ internal static class StoreReplies
         }
 
         return reply is not null;
+    }
+
+    // However the list is cut, it says the same, and the same octets remain for the next reply.
+    private static bool Capabilities(byte[] octets, Random random)
+    {
+        var whole = Finished(ReadAsync(new MemoryStream(octets)));
+        Assert.Equal(whole, Finished(ReadAsync(new CutStream(octets, random))));
+        return whole is (true, true, _);
+
+        static async Task<(bool, bool, long)?> ReadAsync(Stream replies)
+        {
+            await using var connection = new ScriptedConnection(replies);
+            if (await Pop3Offers.ReadAsync(new(connection), default) is not { } offers)
+            {
+                return null;
+            }
+
+            using var rest = new MemoryStream();
+            await connection.Input.CopyToAsync(rest);
+            return (offers.Has("STLS"), offers.Has("SASL", "PLAIN"), rest.Length);
+        }
     }
 
     private static bool Sieve(byte[] octets, Random random)

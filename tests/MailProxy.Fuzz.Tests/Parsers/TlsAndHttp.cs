@@ -32,7 +32,8 @@ internal static partial class TlsAndHttp
         ["Http/Users/B*Credentials", "Http/Autoconfig/AutodiscoverQuestion", "Protocols/ProxyHeader/*"],
         [
             new("server name", ServerName, "\0\u0013\0\0\u0010mail.example.org"),
-            new("cipher suites", CipherSuites, $"\u0016\u0003\u0001\0\u0037\u0001\0\0\u0033\u0003\u0003{new string('r', 32)}\u0002id\0\u0004\u0013\u0001\u00C0\u002F\u0001\0"),
+            new("cipher suites", CipherSuites,
+                $"\u0016\u0003\u0001\0\u0037\u0001\0\0\u0033\u0003\u0003{new string('r', 32)}\u0002id\0\u0004\u0013\u0001\u00C0\u002F\u0001\0"),
             new("TLS records", Records, "\u0017\u0003\u0003\0\u0002ab\u0015\u0003\u0003\0\0\u0017\u0003"),
             new("PROXY protocol", ProxyProtocol,
                 "PROXY TCP4 192.0.2.7 192.0.2.1 52011 443\r\nGET / HTTP/1.1\r\n", "PROXY UNKNOWN\r\nGET",

@@ -32,7 +32,8 @@ internal static class UsersFiles
         ["Directory.Providers.File", "Directory.Editing", "Directory.Import", "Directory.Passwords"],
         ["Directory/Providers/File/*", "Directory/Import/*"],
         [
-            new("users' file", UsersFile, Users, """{"domains":["example.org"],"users":[{"name":"a","password":"{PLAIN}x"}],"aliases":{"@example.org":["a"]}}"""),
+            new("users' file", UsersFile,
+                Users, """{"domains":["example.org"],"users":[{"name":"a","password":"{PLAIN}x"}],"aliases":{"@example.org":["a"]}}"""),
             new("CSV", (octets, _) => Import(CsvUsersReader.Read, octets),
                 "email,password,home,aliases\r\nalice@example.org,{PLAIN}secret,store-1,\"al@example.org; ali@example.org\"\r\nbob,\"{PLAIN}se\"\"cret\",,\r\n",
                 "\xEF\xBB\xBFUser;Hash;Active\nj\xC3\xB6rg;{SSHA}6qOPkYbz1de1pXYA0oc8+CB4xw30kZot;0\n"),
