@@ -43,6 +43,12 @@ internal sealed class UserFileReader(FileErrors errors, FileDomains domains, str
             if (!seen.Add(file.Member))
             {
                 errors.Add(file.MemberError("is here twice; keep one"));
+
+                // The first pass has read only one list, so a second one would look like a change of the file.
+                if (file.Member == "domains")
+                {
+                    continue;
+                }
             }
 
             ReadMember(file);

@@ -72,6 +72,7 @@ public sealed class UserFileTests
     [InlineData("{}", "line 1: names no domain: write \"domains\": [\"example.org\"] with the domains of the users")]
     [InlineData("{\"domains\": \"example.org\"}", "line 1, /domains: must be an array of strings")]
     [InlineData("{\"domains\": [\"example.org\"],\n\"domains\": [\"example.org\"]}", "line 2, /domains: is here twice; keep one")]
+    [InlineData("{\"domains\": [\"example.org\"],\n\"domains\": [\"example.net\"]}", "line 2, /domains: is here twice; keep one")]
     [InlineData("{\"domains\": [\"example.org\"], \"users\": {}}", "line 1, /users: must be an array")]
     [InlineData("{\"domains\": [\"example.org\"], \"x/y~z\": 1}", "line 1, /x~1y~0z: is not known here; known are domains, users, aliases")]
     [InlineData("{\"domains\": [\"\\ud800\"]}", "line 1: holds a string that is not valid UTF-8 (or half a surrogate pair)")]
