@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using MailProxy.Directory.Editing;
 using MailProxy.Directory.Import;
@@ -119,12 +120,22 @@ internal static class UsersFiles
 
     private static bool Director(byte[] octets, Random random)
     {
+        // As in Dovecot, a range of addresses names up to 65,536 servers, so its cost is rightly out of proportion.
+        var ranges = Encoding.Latin1.GetString(octets).Split([' ', '\t', '\r', '\n', '=', '@']).Select(word => word.Split('-'))
+            .Where(ends => ends.Length == 2 && Array.TrueForAll(ends, end => IPAddress.TryParse(end, out _))).ToList();
+        if (ranges.Count > 4 || ranges.Exists(ends => NetworkOf(ends[0]) != NetworkOf(ends[1])))
+        {
+            return false;
+        }
+
         var file = DirectorReader.Read(octets);
         Assert.All(file.Servers, server => Assert.InRange(server.Weight, 0, int.MaxValue));
 
         // Hosts and notes are written into the comments of a shell script.
         Assert.DoesNotContain('\n', string.Concat(file.Servers.Select(server => server.Host + server.Tag).Concat(file.Notes)));
         return file is { Errors.Count: 0, Servers.Count: > 0 };
+
+        static string NetworkOf(string address) => Convert.ToHexString(IPAddress.Parse(address).GetAddressBytes()[..^1]);
     }
 
     private static bool NameList(byte[] octets, Random random)
