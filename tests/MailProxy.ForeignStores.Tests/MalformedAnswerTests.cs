@@ -33,6 +33,12 @@ public sealed class MalformedAnswerTests
         await Assert.ThrowsAsync<MoveException>(() => session.FetchAsync(2, Stop));
     }
 
+    [Theory]
+    [InlineData("* 1 FETCH (a\0b)")]
+    [InlineData("* 1 FETCH (a\rb)")]
+    public async Task A_line_with_nul_or_cr_is_malformed_also_if_it_comes_in_one_piece(string line) =>
+        await Assert.ThrowsAsync<MoveException>(() => SessionWith($"{line}\r\nM OK\r\n").Imap.RunAsync("NOOP", Stop));
+
     private static ImapSession SessionWith(string answers)
     {
         var pipes = new Pipes(PipeReader.Create(new MemoryStream(Encoding.Latin1.GetBytes(answers))), PipeWriter.Create(Stream.Null));

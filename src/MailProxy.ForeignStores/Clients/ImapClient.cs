@@ -203,7 +203,7 @@ internal sealed class ImapClient(StoreWire wire) : IKeptSession
     {
         // Nearly all lines of a long answer look like "* 7 FETCH (...)". Without a literal, their end is all that is needed.
         var line = buffer.FirstSpan[..(buffer.FirstSpan.IndexOf((byte)'\n') + 1)];
-        if (line.StartsWith("* "u8) && line.EndsWith(")\r\n"u8) && char.IsAsciiDigit((char)line[2]))
+        if (line.StartsWith("* "u8) && line.EndsWith(")\r\n"u8) && char.IsAsciiDigit((char)line[2]) && !line[..^2].ContainsAny("\0\r"u8))
         {
             end = buffer.GetPosition(line.Length);
             value = (Data, line.ToArray());
