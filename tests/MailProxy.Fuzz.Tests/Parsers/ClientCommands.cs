@@ -77,8 +77,17 @@ internal static class ClientCommands
 
         // Some directories return the name that they were asked for. One that begins with a quote may be taken as quoted already.
         var name = MailboxText.Plain(recipient.Address);
-        IsOneAddress(SmtpPathKind.Forward, MailboxText.Of(name));
-        Assert.True(name.StartsWith('"') || name == MailboxText.Plain(MailboxText.Of(name)));
+        var mailbox = MailboxText.Of(name);
+        if (name.StartsWith('"'))
+        {
+            Assert.Matches("""^"([^"\\]|\\.)*"\z""", MailboxText.LocalPartOf(mailbox).ToString());
+        }
+        else
+        {
+            IsOneAddress(SmtpPathKind.Forward, mailbox);
+            Assert.Equal(name, MailboxText.Plain(mailbox));
+        }
+
         HasNoControls(MailboxText.OfOutside(name, isInternational: false));
         return true;
     }
