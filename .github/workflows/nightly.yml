@@ -8,6 +8,24 @@ permissions:
 jobs:
   long:
     runs-on: ubuntu-latest
+    timeout-minutes: 90
+    container:
+      image: buildpack-deps:bookworm
+      # The tests make network namespaces and cgroups, mount small disks and boot machines with systemd-nspawn. For --cgroupns, see the job floods.
+      options: --privileged --init --cgroupns=host
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/prepare
+      - run: tests/run --long --yes
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: long-results
+          path: |
+            TestResults/long/*.log
+            TestResults/long/*.xml
+  scripts:
+    runs-on: ubuntu-latest
     timeout-minutes: 300
     container:
       image: buildpack-deps:bookworm
@@ -89,6 +107,19 @@ jobs:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/prepare
       - run: MAILPROXY_SCALE=1 tests/run EndToEnd -class '*SeededConfigurationTests'
+  floods:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    container:
+      image: buildpack-deps:bookworm
+      # The script makes a network namespace and a cgroup. With cgroup v2, a container's own group cannot limit the memory of groups below it.
+      options: --privileged --init --cgroupns=host
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/prepare
+      - run: tests/install --yes
+      - run: dotnet build src/MailProxy -c Release -p:RestoreLockedMode=true
+      - run: bench/floods
   advisories:
     runs-on: ubuntu-latest
     timeout-minutes: 15
@@ -101,15 +132,16 @@ jobs:
   # The other jobs take conda-forge's Consul, which is the oldest that MailProxy supports.
   newest-consul:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 120
     container:
       image: buildpack-deps:bookworm
-      options: --privileged --init
+      options: --privileged --init --cgroupns=host
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/prepare
       - uses: ./.github/actions/newest-consul
       - run: tests/run --servers --yes Routing EndToEnd
+      - run: tests/run --long --yes Routing EndToEnd
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
@@ -117,3 +149,5 @@ jobs:
           path: |
             TestResults/servers/*.log
             TestResults/servers/*.xml
+            TestResults/long/*.log
+            TestResults/long/*.xml

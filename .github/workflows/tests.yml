@@ -29,36 +29,14 @@ jobs:
       image: buildpack-deps:bookworm
       # The tests make network namespaces, mount small disks and boot machines with systemd-nspawn.
       options: --privileged --init
-    strategy:
-      fail-fast: false
-      matrix:
-        part: [deployment, moves, servers, rest]
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/prepare
-      # Three parts take folders of EndToEnd. The last takes all that they leave, so a new test needs no line here.
-      - shell: bash
-        env:
-          PART: ${{ matrix.part }}
-        run: |
-          declare -A folders=(
-            [deployment]="Package Setup Shipped Installed Certificates"
-            [moves]="Moves Many Copying OtherStores Mistakes Disasters Migration"
-            [servers]="Servers Night Operations"
-          )
-          if [[ $PART == rest ]]; then
-            arguments=() filter=-class- named=${folders[*]}
-          else
-            arguments=(EndToEnd) filter=-class named=${folders[$PART]}
-          fi
-          for folder in $named; do
-            arguments+=("$filter" "MailProxy.EndToEnd.Tests.$folder.*")
-          done
-          tests/run --servers --yes "${arguments[@]}"
+      - run: tests/run --servers --yes
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: results-${{ matrix.part }}
+          name: servers-results
           path: |
             TestResults/servers/*.log
             TestResults/servers/*.xml

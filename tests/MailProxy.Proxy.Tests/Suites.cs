@@ -97,7 +97,7 @@ public sealed class LinuxIdleConnectionTests() : IdleConnectionSuite(RigTranspor
 
 public sealed class MemoryRelayFaultMatrixTests() : RelayFaultMatrixSuite(RigTransport.Memory);
 
-[Trait(Tier.Name, Tier.Slow)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class LinuxRelayFaultMatrixTests() : RelayFaultMatrixSuite(RigTransport.Linux);
 
 public sealed class MemoryMailboxLimitTests() : MailboxLimitSuite(RigTransport.Memory);

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace MailProxy.Testing;
 
 /// <summary>
@@ -13,6 +15,18 @@ public static class Tier
 
     /// <summary>In <c>tests/run --servers</c>, because it takes too long for the quick run.</summary>
     public const string Slow = "slow";
+
+    /// <summary>
+    /// In <c>tests/run --long</c>, also if its class is in <c>--servers</c>: it searches for faults, waits for a timeout of the product,
+    /// or repeats a walk with other servers.
+    /// </summary>
+    [SuppressMessage("Naming", "CA1720", Justification = "It is the name of the option.")]
+    public const string Long = "long";
+
+    /// <summary>
+    /// In <c>tests/run --long</c>, with no other test beside it, whatever its class has: it measures, or races a fixed timeout of the product.
+    /// </summary>
+    public const string Alone = "alone";
 
     /// <summary>In the quick run although it takes long: one of the few walks through processes of our own.</summary>
     public const string Walk = "walk";

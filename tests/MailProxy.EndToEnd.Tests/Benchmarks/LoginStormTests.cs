@@ -5,7 +5,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Benchmarks;
 
 /// <summary>The short form of bench/login-storm.</summary>
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Alone)]
 public sealed class LoginStormTests
 {
     [Fact]

@@ -6,7 +6,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Benchmarks;
 
 /// <summary>The short form of bench/yardstick. No figure that depends on speed is judged.</summary>
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class YardstickTests
 {
     [Fact]

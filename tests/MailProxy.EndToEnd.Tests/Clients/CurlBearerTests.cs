@@ -45,6 +45,7 @@ public sealed class CurlBearerTests(DevClusterFixture cluster, TokenProxyFixture
     [Theory]
     [InlineData("OAUTHBEARER")]
     [InlineData("XOAUTH2")]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Every_invalid_token_is_refused(string mechanism)
     {
         ForeignProgram.Require("curl");

@@ -64,7 +64,7 @@ public sealed class EverySettingTests : IDisposable
     [Theory]
     [InlineData(typeof(ProxyConfig))]
     [InlineData(typeof(StoreConfig))]
-    [Trait(Tier.Name, Tier.Slow)]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Odd_values_are_either_refused_with_a_message_or_work(Type type)
     {
         var accepted = 0;

@@ -39,6 +39,7 @@ public sealed class CopyProcessTests(DevClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_resumed_move_ends_a_copy_that_lost_its_guard_and_keeps_its_own_time_limit()
     {
         var user = cluster.TakeUser("store-1");

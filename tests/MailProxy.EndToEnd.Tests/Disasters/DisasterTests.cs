@@ -133,6 +133,7 @@ public sealed class DisasterTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_restore_that_goes_back_behind_a_return_or_a_merge_is_found_also_after_new_mail()
     {
         await using var site = await StartAsync();
@@ -159,6 +160,7 @@ public sealed class DisasterTests
     [Theory]
     [InlineData("store-2")]
     [InlineData("mdbox")]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_second_merge_adds_nothing_although_mbox_changes_messages(string source)
     {
         await using var site = new DisasterSite(Homes.Keys);
@@ -193,6 +195,7 @@ public sealed class DisasterTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Backups_of_different_ages_are_brought_together()
     {
         await using var site = await StartAsync();

@@ -18,9 +18,9 @@ public sealed class DovecotBearerTests
 
     [Theory]
     [InlineData("plain oauthbearer xoauth2", 300)]
-    [InlineData("plain oauthbearer", 4_000)]
-    [InlineData("plain xoauth2", 300)]
-    [InlineData("plain xoauth2", 4_000)]
+    [InlineData("plain oauthbearer", 4_000, Traits = [Tier.Name, Tier.Long])]
+    [InlineData("plain xoauth2", 300, Traits = [Tier.Name, Tier.Long])]
+    [InlineData("plain xoauth2", 4_000, Traits = [Tier.Name, Tier.Long])]
     public async Task A_token_opens_imap_and_pop3_and_a_refused_one_is_a_temporary_failure(string mechanisms, int padding)
     {
         ForeignProgram.Require("dovecot");

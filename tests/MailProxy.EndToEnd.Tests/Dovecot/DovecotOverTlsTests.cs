@@ -95,6 +95,7 @@ public sealed class DovecotOverTlsTests(DovecotOverTls cluster) : DovecotClientT
     [Theory]
     [InlineData("store-1")]
     [InlineData("store-2")]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Dovecot_logs_the_senders_address_for_lmtp(string store)
     {
         ForeignProgram.Require("dovecot", "swaks");

@@ -9,7 +9,7 @@ using static MailProxy.EndToEnd.Tests.Installed.InstalledCluster;
 namespace MailProxy.EndToEnd.Tests.Installed;
 
 /// <summary>A job that is begun in a browser.</summary>
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class ConsoleJobTests
 {
     [Fact]

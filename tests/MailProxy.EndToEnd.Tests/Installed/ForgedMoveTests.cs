@@ -6,7 +6,7 @@ using static MailProxy.EndToEnd.Tests.Installed.InstalledCluster;
 namespace MailProxy.EndToEnd.Tests.Installed;
 
 /// <summary>A proxy's token may write the records of moves.</summary>
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class ForgedMoveTests
 {
     [Fact]

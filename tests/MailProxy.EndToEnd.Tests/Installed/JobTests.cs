@@ -11,6 +11,7 @@ namespace MailProxy.EndToEnd.Tests.Installed;
 public sealed class JobTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_stopped_job_leaves_nobody_on_hold_and_a_move_is_taken_up_when_its_node_dies()
     {
         await using var cluster = await StartAsync(users: 4);
@@ -60,6 +61,7 @@ public sealed class JobTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Stopping_a_job_that_no_node_runs_ends_its_hold()
     {
         await using var cluster = await StartAsync(users: 1);

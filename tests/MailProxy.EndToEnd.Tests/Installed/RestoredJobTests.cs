@@ -6,7 +6,7 @@ using static MailProxy.EndToEnd.Tests.Installed.InstalledCluster;
 namespace MailProxy.EndToEnd.Tests.Installed;
 
 /// <summary>A restored Consul revives a job that has ended since.</summary>
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class RestoredJobTests
 {
     [Fact]

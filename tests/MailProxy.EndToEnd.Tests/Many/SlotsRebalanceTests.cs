@@ -43,6 +43,7 @@ public sealed class SlotsRebalanceTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_killed_rebalance_can_be_resumed_and_users_are_served_meanwhile()
     {
         const int Users = 30;

@@ -7,7 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Mistakes;
 
 /// <summary>A careless operator on real servers. tests/chaos/mistakes --real runs the long form.</summary>
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class MistakeTests(ITestOutputHelper output)
 {
     [Fact]

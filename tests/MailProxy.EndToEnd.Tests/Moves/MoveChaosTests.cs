@@ -18,7 +18,7 @@ public sealed class MoveChaosTests
     public Task Nothing_is_lost_doubled_or_served_twice_while_processes_die() => RunAsync(ChaosSize.Small);
 
     [Fact]
-    [Trait(Tier.Name, Tier.Slow)]
+    [Trait(Tier.Name, Tier.Long)]
     public Task The_same_with_200_users_and_500_moves()
     {
         Assert.SkipUnless(TestScale.IsFull, "takes minutes: set MAILPROXY_SCALE=1");

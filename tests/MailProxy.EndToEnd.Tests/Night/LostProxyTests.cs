@@ -15,6 +15,7 @@ public sealed class LostProxyTests
     private const string Second = NightCluster.SecondProxy;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_proxy_without_consul_gets_locks_and_is_named_until_it_is_forgotten()
     {
         await using var night = await NightCluster.StartAsync(isFull: false);

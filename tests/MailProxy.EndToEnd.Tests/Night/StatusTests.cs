@@ -59,6 +59,7 @@ public sealed class StatusTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_proxy_that_was_stopped_while_an_operator_gave_lost_routes_up_follows_consul()
     {
         await using var night = await NightCluster.StartAsync(isFull: false);

@@ -10,7 +10,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>A proxy without free file descriptors keeps its sessions, logs the problem, uses no CPU, and accepts connections again when it can.</summary>
-[Trait(Tier.Name, Tier.Slow)]
+[Trait(Tier.Name, Tier.Alone)]
 public sealed class DescriptorShortageTests
 {
     // The descriptor limit. It is enough for the runtime and a few dozen sessions.

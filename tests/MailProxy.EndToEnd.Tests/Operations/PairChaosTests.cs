@@ -11,7 +11,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 /// A pair with a real Consul goes through a random order of kills, starts, and things that are put back. MAILPROXY_PAIR_ORDERS has the first and the last
 /// order, such as "1-30" (tests/chaos/pair-chaos). An order's number is its seed.
 /// </summary>
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class PairChaosTests : IAsyncDisposable
 {
     private const string Token = "5f3c2b1a-0000-4000-8000-000000000001";

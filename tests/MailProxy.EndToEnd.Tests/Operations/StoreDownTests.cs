@@ -54,6 +54,7 @@ public sealed class StoreDownTests
     [Theory]
     [InlineData("linux")]
     [InlineData("portable")]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_store_that_answers_no_login_is_down_until_it_answers_one(string transport)
     {
         if (transport == "linux" && !OperatingSystem.IsLinux())

@@ -41,6 +41,7 @@ public sealed class StorePairTests : IChaosProxies, IAsyncLifetime
     [Theory]
     [InlineData("heap")]
     [InlineData("hashed")]
+    [Trait(Tier.Name, Tier.Alone)]
     public Task A_standby_takes_over_from_a_killed_and_from_a_frozen_node(string engine) => RunAsync(new { Engine = engine }, "has all mail", async nodes =>
     {
         var backup = await ForeignProgram.RunAsync(

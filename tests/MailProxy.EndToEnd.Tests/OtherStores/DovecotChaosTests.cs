@@ -10,7 +10,7 @@ namespace MailProxy.EndToEnd.Tests.OtherStores;
 /// <summary>
 /// Moves between Dovecots under deliveries, while the command, the proxy or a Dovecot is killed. tests/chaos/dovecot-chaos runs the long form.
 /// </summary>
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class DovecotChaosTests(MixedCluster stores) : IClassFixture<MixedCluster>, IDisposable
 {
     private static readonly string[] Steps = ["copying from", "is on hold", "copying the rest", "both stores have the same"];

@@ -17,12 +17,12 @@ public sealed class KeptMailTests(MixedCluster stores) : IClassFixture<MixedClus
 
     [Theory]
     [InlineData("maildir", "mdbox")]
-    [InlineData("mdbox", "maildir")]
-    [InlineData("plain", "from-plain")]
-    [InlineData("cyrus", "from-cyrus")]
+    [InlineData("mdbox", "maildir", Traits = [Tier.Name, Tier.Long])]
+    [InlineData("plain", "from-plain", Traits = [Tier.Name, Tier.Long])]
+    [InlineData("cyrus", "from-cyrus", Traits = [Tier.Name, Tier.Long])]
     [InlineData("store-1", "from-store-1")]
     [InlineData("maildir", "store-2")]
-    [InlineData("plain", "store-2")]
+    [InlineData("plain", "store-2", Traits = [Tier.Name, Tier.Long])]
     [InlineData("cyrus", "store-2")]
     public async Task Mail_programs_fetch_nothing_again(string from, string to)
     {
@@ -43,10 +43,10 @@ public sealed class KeptMailTests(MixedCluster stores) : IClassFixture<MixedClus
     }
 
     [Theory]
-    [InlineData("maildir", "mdbox", false)]
+    [InlineData("maildir", "mdbox", false, Traits = [Tier.Name, Tier.Long])]
     [InlineData("maildir", "mdbox", true)]
-    [InlineData("mdbox", "maildir", true)]
-    [InlineData("from-store-1", "store-1", false)]
+    [InlineData("mdbox", "maildir", true, Traits = [Tier.Name, Tier.Long])]
+    [InlineData("from-store-1", "store-1", false, Traits = [Tier.Name, Tier.Long])]
     public async Task A_user_moves_back_after_deleting_a_folder(string home, string away, bool purges)
     {
         ForeignProgram.Require("mbsync", "fetchmail", "sieve-connect");

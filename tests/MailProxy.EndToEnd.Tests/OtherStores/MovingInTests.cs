@@ -15,9 +15,13 @@ public sealed class MovingInTests
     [Theory]
     [InlineData("--mailboxes 1 --ways courier:2.4 cyrus:reference 2.4:2.3")]
     [InlineData("--faults")]
+    [Trait(Tier.Name, Tier.Long)]
     public Task Mailboxes_of_real_old_servers_arrive_or_the_dry_run_says_why_not(string options) => RunAsync("moving-in", options);
 
-    [Theory, InlineData("ordinary --users 4"), InlineData("public_folders"), InlineData("rename")]
+    [Theory]
+    [InlineData("ordinary --users 4")]
+    [InlineData("public_folders", Traits = [Tier.Name, Tier.Long])]
+    [InlineData("rename", Traits = [Tier.Name, Tier.Long])]
     public Task The_commands_of_the_manual_are_enough(string options) => RunAsync("migration", options);
 
     private static async Task RunAsync(string name, string options)

@@ -127,6 +127,7 @@ public sealed class OddMailboxTests(MixedCluster stores) : IClassFixture<MixedCl
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_message_that_imap_cuts_off_is_neither_moved_in_part_nor_purged(bool toDovecot)
     {
         var from = await stores.DovecotAsync("maildir");

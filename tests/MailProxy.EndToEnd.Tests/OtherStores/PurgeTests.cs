@@ -90,6 +90,7 @@ public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task A_pass_that_stalls_is_repeated_and_all_mail_is_there_after_the_purge()
     {
         StallingRelay? relay = null;

@@ -81,6 +81,7 @@ public sealed class WholeStoreTests(MixedCluster stores) : IClassFixture<MixedCl
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Slots_go_to_the_emptier_dovecot_within_the_window_and_the_budget()
     {
         await stores.DovecotAsync("left", capacity: "1M");

@@ -7,7 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Package;
 
 /// <summary>deploy/rolling-upgrade with three proxies behind HAProxy, under load.</summary>
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Alone)]
 public sealed class RollingUpgradeTests(DevClusterFixture cluster) : IClassFixture<DevClusterFixture>
 {
     private readonly string[] _users = [.. Enumerable.Range(0, 41).Select(number => cluster.TakeUser(number % 2 == 0 ? "store-1" : "store-2"))];

@@ -15,6 +15,7 @@ public sealed class SystemdTests
     private const string Patiently = "--set Stores:Health:ProbeTimeout=00:01:00";
 
     [Fact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Systemd_knows_when_a_node_is_ready_reloads_it_and_restarts_it_when_it_hangs()
     {
         await using var node = await ServingMachine.StartAsync();

@@ -6,7 +6,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Servers;
 
 /// <summary>One site of <c>tests/sites/differential</c>.</summary>
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class DifferentialTests
 {
     // Postfix and Dovecot 2.3 with most policies, on the proxy's machine, with the provider "store".

@@ -10,8 +10,14 @@ namespace MailProxy.EndToEnd.Tests.Servers;
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class ExistingSitesTests
 {
-    [Theory, InlineData("passwords"), InlineData("split"), InlineData("standby"), InlineData("domains"), InlineData("balancers"), InlineData("hoster")]
-    [InlineData("panels"), InlineData("move_back"), InlineData("stalls"), InlineData("suspensions")]
+    [Theory, InlineData("split"), InlineData("hoster"), InlineData("panels")]
+    [InlineData("suspensions", Traits = [Tier.Name, Tier.Long])]
+    [InlineData("passwords", Traits = [Tier.Name, Tier.Long])]
+    [InlineData("domains", Traits = [Tier.Name, Tier.Long])]
+    [InlineData("move_back", Traits = [Tier.Name, Tier.Long])]
+    [InlineData("standby", Traits = [Tier.Name, Tier.Alone])]
+    [InlineData("balancers", Traits = [Tier.Name, Tier.Alone])]
+    [InlineData("stalls", Traits = [Tier.Name, Tier.Alone])]
     public async Task The_proxies_fit_what_a_site_has(string part)
     {
         ForeignProgram.Require("dovecot", "postfix", "saslpasswd2", "haproxy", "keepalived", "curl", "python3", "openssl", "unshare", "nsenter", "ip");

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using MailProxy.EndToEnd.Tests.Moves;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Routing.Tests.Contract;
 using MailProxy.Testing;
@@ -8,8 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Servers;
 
 /// <summary>The short form of <c>tests/load/full-servers</c>.</summary>
-[Collection(nameof(MoveChaosCollection))]
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Alone)]
 public sealed class FullServersTests
 {
     [Fact]

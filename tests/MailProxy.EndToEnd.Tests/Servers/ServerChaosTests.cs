@@ -12,8 +12,7 @@ namespace MailProxy.EndToEnd.Tests.Servers;
 /// Dovecots at once, and each acknowledged message must exist exactly once. MAILPROXY_CHAOS_SEED and MAILPROXY_CHAOS_LOG work as in
 /// <see cref="MoveChaosTests"/>.
 /// </summary>
-[Collection(nameof(MoveChaosCollection))]
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Alone)]
 public sealed class ServerChaosTests
 {
     [Fact]

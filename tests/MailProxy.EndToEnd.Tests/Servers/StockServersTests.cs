@@ -7,7 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Servers;
 
 /// <summary>Runs <c>tests/sites/stock-servers</c> and <c>manual-servers</c>.</summary>
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class StockServersTests
 {
     [Fact]

@@ -8,8 +8,7 @@ namespace MailProxy.EndToEnd.Tests.Servers;
 
 /// <summary>The short form of <c>tests/chaos/two-sites</c>.</summary>
 /// <remarks>It runs alone, because its nodes take a peer that other tests have starved for one that has failed.</remarks>
-[Collection(nameof(TwoSitesTests)), CollectionDefinition(nameof(TwoSitesTests), DisableParallelization = true)]
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Alone)]
 public sealed class TwoSitesTests
 {
     [Fact]

@@ -8,8 +8,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Setup;
 
 /// <summary>The short form of <c>tests/deployment/new-cluster</c>. It runs alone, because its six machines would starve other tests.</summary>
-[Trait(Tier.Name, Tier.Servers)]
-[Collection(nameof(ClusterPageTests)), CollectionDefinition(nameof(ClusterPageTests), DisableParallelization = true)]
+[Trait(Tier.Name, Tier.Alone)]
 public sealed class ClusterPageTests
 {
     [Fact]

@@ -11,7 +11,7 @@ namespace MailProxy.Proxy.Tests.Relay;
 /// read at 2 MB/s. With MAILPROXY_SCALE=1 it has 100 MB and is read at 100 kB/s. That takes 17 minutes, and gives the figures in docs/performance.md.
 /// </summary>
 [Collection(nameof(SoakCollection))]
-[Trait(Tier.Name, Tier.Slow)]
+[Trait(Tier.Name, Tier.Alone)]
 public sealed class LargeMessageTests(ITestOutputHelper output)
 {
     private const int Recipients = 50;

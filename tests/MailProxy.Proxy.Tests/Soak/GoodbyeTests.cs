@@ -6,7 +6,7 @@ namespace MailProxy.Proxy.Tests.Soak;
 
 /// <summary>Hundreds of busy sessions whose user moves again and again. No client may get an incomplete answer.</summary>
 [Collection(nameof(SoakCollection))]
-[Trait(Tier.Name, Tier.Slow)]
+[Trait(Tier.Name, Tier.Alone)]
 public sealed class GoodbyeTests(ITestOutputHelper output)
 {
     private const int SessionsPerWave = 100;

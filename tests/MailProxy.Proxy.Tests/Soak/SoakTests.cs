@@ -11,7 +11,7 @@ namespace MailProxy.Proxy.Tests.Soak;
 /// MAILPROXY_SOAK_SECONDS sets the duration (docs/performance.md).
 /// </summary>
 [Collection(nameof(SoakCollection))]
-[Trait(Tier.Name, Tier.Slow)]
+[Trait(Tier.Name, Tier.Alone)]
 public sealed class SoakTests(ITestOutputHelper output)
 {
     private const int DefaultSeconds = 5;

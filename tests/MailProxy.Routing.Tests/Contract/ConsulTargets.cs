@@ -28,11 +28,14 @@ public sealed class ConsulTargets : IAsyncLifetime
     }
 
     /// <summary>Targets that a test may restart.</summary>
-    public static TheoryData<ConsulTarget> Restartable =>
+    public static TheoryData<ConsulTarget> Restartable => RestartableIn(Tier.Servers);
+
+    /// <param name="tier">The tier of the row with a real Consul.</param>
+    public static TheoryData<ConsulTarget> RestartableIn(string tier) =>
         [
             ConsulTarget.Embedded,
             new TheoryDataRow<ConsulTarget>(ConsulTarget.Started) { Skip = HasConsul ? null : "needs Consul: run tests/install" }
-                .WithTrait(Tier.Name, Tier.Servers),
+                .WithTrait(Tier.Name, tier),
         ];
 
     private static bool HasConsul => !Tier.IsQuickRun && ConsulProcess.Binary is not null;

@@ -1,12 +1,13 @@
 using MailProxy.Routing.Consul.Client;
 using MailProxy.Routing.Consul.Client.Model;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Routing.Tests.Contract;
 
 public sealed class NodeContract
 {
-    public static TheoryData<ConsulTarget> Targets => ConsulTargets.Restartable;
+    public static TheoryData<ConsulTarget> Targets => ConsulTargets.RestartableIn(Tier.Long);
 
     private static CancellationToken None => CancellationToken.None;
 

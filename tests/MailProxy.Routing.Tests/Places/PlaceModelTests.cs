@@ -52,7 +52,7 @@ public sealed class PlaceModelTests(ITestOutputHelper output)
     public static TheoryData<ModelRule> Rules => [.. Enum.GetValues<ModelRule>().Where(rule => rule != ModelRule.None)];
 
     [Theory, MemberData(nameof(Worlds))]
-    [Trait(Tier.Name, Tier.Slow)]
+    [Trait(Tier.Name, Tier.Long)]
     public void No_user_is_ever_on_two_servers_and_everybody_gets_on_in_the_end(int proxies, int lag, bool hasFence, bool isPinned, bool isNew)
     {
         var model = new PlaceModel(proxies, lag, hasFence, isPinned, isNew);
@@ -76,7 +76,7 @@ public sealed class PlaceModelTests(ITestOutputHelper output)
     }
 
     [Theory, MemberData(nameof(StandbyWorlds))]
-    [Trait(Tier.Name, Tier.Slow)]
+    [Trait(Tier.Name, Tier.Long)]
     public void With_a_standby_no_user_is_on_both_servers_or_on_one_that_is_behind(int proxies, int lag, bool hasFence, bool hasPrograms)
     {
         var standby = new ModelStandby(hasPrograms);

@@ -119,7 +119,7 @@ public sealed class LargeDrainTests
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Slow)]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Slots_with_very_many_users_are_split_and_move_in_parts()
     {
         await using var rig = await DrainRig.StartAsync();

@@ -11,7 +11,7 @@ public sealed class FaultyServerTests
     private const string Alice = "alice@example.org";
 
     [Fact]
-    [Trait(Tier.Name, Tier.Slow)]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task An_idle_proxy_agrees_and_the_server_stays_out_until_the_operator_ends_its_rest()
     {
         await using var cluster = await ServerCluster.StartAsync();

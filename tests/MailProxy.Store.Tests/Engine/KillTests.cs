@@ -34,7 +34,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
     [Theory]
     [InlineData(EngineKind.Hashed)]
     [InlineData(EngineKind.Heap)]
-    [Trait(Tier.Name, Tier.Servers)]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task After_kill_9_on_a_disk_that_is_full_at_times_acknowledged_mail_is_there(EngineKind engine)
     {
         await using var disk = await SmallDisk.MountAsync(160);

@@ -8,7 +8,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-[Trait(Tier.Name, Tier.Servers)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed partial class LaboratoryTests
 {
     private const string Strace = "/usr/bin/strace";

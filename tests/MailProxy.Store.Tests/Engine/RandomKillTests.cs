@@ -157,15 +157,15 @@ public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
             Path.Combine(data, name) is var folder && Directory.Exists(folder) ? Directory.GetFiles(folder, "*", SearchOption.AllDirectories) : [];
     }
 
-    [Trait(Tier.Name, Tier.Slow)]
+    [Trait(Tier.Name, Tier.Long)]
     public sealed class Hashed() : RandomKillTests(EngineKind.Hashed);
 
     [Trait(Tier.Name, Tier.Walk)]
     public sealed class Heap() : RandomKillTests(EngineKind.Heap);
 
-    [Trait(Tier.Name, Tier.Servers)]
+    [Trait(Tier.Name, Tier.Long)]
     public sealed class Database() : RandomKillTests(EngineKind.Database);
 
-    [Trait(Tier.Name, Tier.Slow)]
+    [Trait(Tier.Name, Tier.Long)]
     public sealed class Maildir() : RandomKillTests(EngineKind.Maildir);
 }

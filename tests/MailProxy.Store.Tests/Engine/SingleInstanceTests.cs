@@ -50,7 +50,7 @@ public sealed partial class SingleInstanceTests
     [Theory]
     [InlineData(SingleInstance.Content)]
     [InlineData(SingleInstance.Parts)]
-    [Trait(Tier.Name, Tier.Slow)]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Spoiled_base64_and_mime_come_back_as_they_were(SingleInstance setting)
     {
         int[] widths = [76, 72, 64, 60, 16, 252, 75, 998];

@@ -11,7 +11,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 namespace MailProxy.Store.Tests.Moves;
 
 /// <summary>Kills the source and the target (SIGKILL) at any moment of a move. The move continues from the state that it finds.</summary>
-[Trait(Tier.Name, Tier.Slow)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class MoveKillTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Messages = 400;

@@ -12,7 +12,7 @@ namespace MailProxy.Store.Tests.Moves;
 /// <summary>
 /// Moves a mailbox of 20,000 messages and 1 GB, for the figures in docs/performance.md. It takes minutes, so it runs only with MAILPROXY_SCALE=1.
 /// </summary>
-[Trait(Tier.Name, Tier.Slow)]
+[Trait(Tier.Name, Tier.Long)]
 public sealed class MoveScaleTests(ITestOutputHelper output)
 {
     private const int Messages = 20_000;

@@ -131,7 +131,7 @@ public abstract class RandomMoveTests(EngineKind engine) : EngineTests(engine)
 
     public sealed class Heap() : RandomMoveTests(EngineKind.Heap);
 
-    [Trait(Tier.Name, Tier.Servers)]
+    [Trait(Tier.Name, Tier.Long)]
     public sealed class Database() : RandomMoveTests(EngineKind.Database);
 
     public sealed class Maildir() : RandomMoveTests(EngineKind.Maildir);

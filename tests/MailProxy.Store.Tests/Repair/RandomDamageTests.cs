@@ -208,10 +208,10 @@ public abstract class RandomDamageTests(EngineKind engine) : EngineTests(engine)
     [Trait(Tier.Name, Tier.Walk)]
     public sealed class Heap() : RandomDamageTests(EngineKind.Heap);
 
-    [Trait(Tier.Name, Tier.Slow)]
+    [Trait(Tier.Name, Tier.Long)]
     public sealed class Hashed() : RandomDamageTests(EngineKind.Hashed);
 
-    [Trait(Tier.Name, Tier.Slow)]
+    [Trait(Tier.Name, Tier.Long)]
     public sealed class Maildir() : RandomDamageTests(EngineKind.Maildir);
 
     /// <param name="Content">Null if the message is damaged.</param>
