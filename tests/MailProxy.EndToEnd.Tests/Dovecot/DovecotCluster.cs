@@ -1,12 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Json;
-using System.Security.Cryptography.X509Certificates;
-using System.Text.Json;
 using MailProxy.Dev.Agent;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
-using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Dovecot;
@@ -16,15 +13,10 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
 {
     private const int UsersPerStore = 20;
 
-    // Clients such as fetchmail and swaks read files in this folder, and Dovecot's unprivileged processes must be able to traverse it.
-    private const UnixFileMode Passable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute
-        | UnixFileMode.OtherExecute;
-
-    private readonly TempDirectory _folder = new();
+    private readonly ClusterBuilder _builder = new();
     private readonly HttpClient _http = new();
     private readonly Dictionary<string, int> _taken = [];
     private EmbeddedConsulAgent? _agent;
-    private int _base;
 
     /// <summary>At this store, the proxy logs in with the user's own password. It is the Dovecot of store-1 under another name.</summary>
     internal const string ReplayStore = "store-replay";
@@ -40,7 +32,7 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
 
     internal MailProxyProcess Proxy { get; private set; } = null!;
 
-    public string Authority => _folder.File("ca.pem");
+    public string Authority => _builder.File("ca.pem");
 
     private protected abstract DovecotTls Tls { get; }
 
@@ -53,12 +45,12 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
     /// <summary>More users of store-1, with the password <c>secret</c>.</summary>
     private protected virtual string[] MoreUsers => [];
 
-    internal string ProxyFile => _folder.File("proxy.json");
+    internal string ProxyFile => _builder.File("proxy.json");
 
-    public int Port(int standard) => _base + standard;
+    public int Port(int standard) => _builder.Port(standard);
 
     /// <summary>The result of <see cref="Port"/> as text.</summary>
-    public string PortText(int standard) => Port(standard).ToString(CultureInfo.InvariantCulture);
+    public string PortText(int standard) => _builder.PortText(standard);
 
     /// <summary>Returns a user that no other test uses. The password is <c>secret</c>.</summary>
     public string TakeUser(string store = "store-1")
@@ -92,32 +84,28 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
             return;
         }
 
-        File.SetUnixFileMode(_folder.Path, Passable);
-        _base = PortBase.Find();
-        var authority = new TestAuthority();
-        First = new DovecotServer(new DovecotOptions(_folder.File("store-1"), Port(9100), Tls) { TakesProxyHeader = HasProxyHeader, More = More });
-        Second = new DovecotServer(new DovecotOptions(_folder.File("store-2"), Port(9200), Tls) { TakesProxyHeader = HasProxyHeader, More = More });
-        await Task.WhenAll(First.InstallAsync(authority), Second.InstallAsync(authority));
-        _agent = await EmbeddedConsulAgent.StartAsync(new EmbeddedAgentOptions { Port = 0 }, NullLogger.Instance, TimeProvider.System, CancellationToken.None);
+        _builder.AllowTraversal();
+        First = AddDovecot("store-1", 9100);
+        Second = AddDovecot("store-2", 9200);
+        await Task.WhenAll(First.InstallAsync(_builder.Authority), Second.InstallAsync(_builder.Authority));
+        _agent = await _builder.StartConsulAsync();
         await RegisterAsync("store-1", First.Options, "master", Tls == DovecotTls.None ? "none" : "starttls");
         await RegisterAsync("store-2", Second.Options, "master", Tls == DovecotTls.None ? "none" : "implicit");
         await RegisterAsync(ReplayStore, First.Options, "password", Tls == DovecotTls.None ? "none" : "starttls");
-        await WriteProxyFilesAsync(authority);
-        Proxy = MailProxyProcess.Start("proxy", "--config", _folder.File("proxy.json"));
+        WriteProxyFiles();
+        Proxy = _builder.Start("proxy", "--config", ProxyFile);
         await Proxy.SeeAsync("Proxy proxy-1 serves");
     }
 
     public async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
-        foreach (var part in new IAsyncDisposable?[] { Proxy, _agent, First, Second })
-        {
-            await (part?.DisposeAsync() ?? ValueTask.CompletedTask);
-        }
-
+        await _builder.DisposeAsync();
         _http.Dispose();
-        _folder.Dispose();
     }
+
+    private DovecotServer AddDovecot(string name, int offset) => _builder.Add(
+        new DovecotServer(new DovecotOptions(_builder.File(name), Port(offset), Tls) { TakesProxyHeader = HasProxyHeader, More = More }));
 
     // Registers the store as in docs/dovecot.md, but without health checks. A test's result must not depend on when Consul last checked a Dovecot.
     private async Task RegisterAsync(string id, DovecotOptions dovecot, string login, string tls)
@@ -141,13 +129,11 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
         string PortOf(int service) => (dovecot.FirstPort + service).ToString(CultureInfo.InvariantCulture);
     }
 
-    private async Task WriteProxyFilesAsync(TestAuthority authority)
+    private void WriteProxyFiles()
     {
-        using var certificate = authority.Server();
-        await File.WriteAllTextAsync(Authority, authority.Issuer.Root.ExportCertificatePem());
-        await File.WriteAllTextAsync(_folder.File("cert.pem"), certificate.ExportCertificatePem());
-        await File.WriteAllTextAsync(_folder.File("key.pem"), certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
-        await File.WriteAllTextAsync(_folder.File("master"), DovecotOptions.MasterPassword + "\n");
+        _builder.WriteAuthority("ca.pem");
+        _builder.WriteServerCertificate("tls");
+        _builder.Write("master", DovecotOptions.MasterPassword + "\n");
         var users = from store in new[] { "store-1", "store-2", ReplayStore }
                     from number in Enumerable.Range(1, UsersPerStore)
                     select new
@@ -158,28 +144,27 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
                     };
         users = users.Concat(MoreUsers.Select(name => new { name, home = "store-1", password = "{PLAIN}secret" }));
         var master = new { name = Master, password = "{PLAIN}boss", mayActAs = users.Select(user => user.name) };
-        await File.WriteAllTextAsync(
-            _folder.File("users.json"), JsonSerializer.Serialize(new { domains = new[] { "example.org" }, users = users.Append<object>(master) }));
+        _builder.WriteUsers(users.Append<object>(master));
         var listeners = from entry in new[]
                         {
                             ("imap", 143, "starttls"), ("imap", 993, "implicit"), ("pop3", 110, "starttls"), ("pop3", 995, "implicit"),
                             ("submission", 587, "starttls"), ("submission", 465, "implicit"), ("mx", 25, "starttls"), ("lmtp", 24, "none"),
                             ("sieve", 4190, "starttls"),
                         }
-                        select new { Protocol = entry.Item1, Address = "127.0.0.1", Port = Port(entry.Item2), Tls = entry.Item3 };
-        await File.WriteAllTextAsync(_folder.File("proxy.json"), JsonSerializer.Serialize(new
+                        select _builder.Listener(entry.Item1, entry.Item2, entry.Item3);
+        _builder.WriteJson("proxy.json", new
         {
-            Node = new { Name = "proxy-1", HostName = "localhost", Address = "127.0.0.1" },
+            Node = ClusterBuilder.Node("proxy-1"),
             Transport = "auto",
             Listeners = listeners,
-            Tls = new { Certificate = "cert.pem", Key = "key.pem" },
+            Tls = new { Certificate = "tls.crt", Key = "tls.key" },
             Authentication = new { MasterSeparator = "*" },
             Directory = new { Provider = "file", File = new { Path = "users.json" } },
             Consul = new { Address = _agent!.Endpoint.ToString() },
             Stores = new { Login = "master", DovecotOptions.MasterUser, MasterPasswordFile = "master", Tls = new { Authorities = "ca.pem" } },
             Http = new { Admin = $"127.0.0.1:{Port(7081)}" },
             Log = new { Level = "debug" },
-        }));
+        });
     }
 
     private static string NameOf(string store, int number) => string.Create(CultureInfo.InvariantCulture, $"user{number}-{store}@example.org");

@@ -24,9 +24,7 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
 
     private static readonly string[] OtherUsers = ["o'brien@example.org", "alice@old.example", "bob@old.example", "carol@old.example"];
 
-    private readonly TempDirectory _folder = new();
-    private readonly TestAuthority _authority = new();
-    private readonly int _base = PortBase.Find();
+    private readonly ClusterBuilder _builder = new();
     private readonly Dictionary<string, int> _adminPorts = new() { [Public] = HeldPort.Take(), [First] = HeldPort.Take(), [Second] = HeldPort.Take() };
 
     public GuardedConsul Consul { get; } = new();
@@ -35,7 +33,7 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
 
     public IReadOnlyList<string> Users { get; private init; } = [];
 
-    public TestAuthority Issuer => _authority;
+    public TestAuthority Issuer => _builder.Authority;
 
     public Dictionary<(string Store, int Standard), int> StorePorts { get; } = [];
 
@@ -59,21 +57,12 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
             HasOtherStores = hasOtherStores,
             Change = change,
         };
-        try
-        {
-            await cluster.InstallAsync();
-            return cluster;
-        }
-        catch
-        {
-            await cluster.DisposeAsync();
-            throw;
-        }
+        return await ClusterBuilder.StartAsync(cluster, _ => cluster.InstallAsync());
     }
 
-    public int Port(int standard) => _base + standard;
+    public int Port(int standard) => _builder.Port(standard);
 
-    public string File(string name) => _folder.File(name);
+    public string File(string name) => _builder.File(name);
 
     public string UrlOf(string node) => $"https://127.0.0.1:{_adminPorts[node]}";
 
@@ -91,7 +80,7 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
     {
         var export = PageBlock.Read("install.md", "Let commands reach the proxies").Single(block => block.Text.Contains("ConsulTokenFile", StringComparison.Ordinal));
         return EndAsync(MailProxyProcess.StartWithin(
-            ["bash", "-euc", $"cd '{_folder.Path}'\n{export.Text}exec \"$@\"", "bash"], [.. arguments, "--config", File($"{Public}.json")]), exit);
+            ["bash", "-euc", $"cd '{_builder.Folder.Path}'\n{export.Text}exec \"$@\"", "bash"], [.. arguments, "--config", File($"{Public}.json")]), exit);
     }
 
     /// <summary>Starts a command in a terminal, with the configuration of a node for operations.</summary>
@@ -108,7 +97,7 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
     {
         using var handler = new SocketsHttpHandler();
         handler.SslOptions.CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        handler.SslOptions.CertificateChainPolicy.CustomTrustStore.AddRange(_authority.Authorities);
+        handler.SslOptions.CertificateChainPolicy.CustomTrustStore.AddRange(_builder.Authority.Authorities);
         using var http = new HttpClient(handler) { Timeout = TimeSpan.FromMinutes(3) };
         using var request = new HttpRequestMessage(method, $"{UrlOf(node)}/api/v1{path}") { Headers = { Authorization = new("Bearer", Token) } };
         using var answer = await http.SendAsync(request);
@@ -135,7 +124,7 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
         }
 
         await Consul.DisposeAsync();
-        _folder.Dispose();
+        await _builder.DisposeAsync();
     }
 
     /// <summary>Runs a command that must succeed, and returns only its standard output.</summary>
@@ -173,29 +162,21 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
     {
         foreach (var name in new[] { "stores-ca.pem", "proxies-ca.pem", "admin-ca.pem" })
         {
-            System.IO.File.WriteAllText(File(name), _authority.Issuer.Root.ExportCertificatePem());
+            _builder.WriteAuthority(name);
         }
 
-        foreach (var (name, certificate) in new[]
+        foreach (var name in new[] { "tls", "store-2", "admin" })
         {
-            ("tls", _authority.Server()), ("store-2", _authority.Server()), ("admin", _authority.Server()), ("proxy-client", _authority.Client(Public)),
-            ("store-client", _authority.Client("store-2.mail.example.org")),
-        })
-        {
-            System.IO.File.WriteAllText(File($"{name}.crt"), certificate.ExportCertificatePem());
-            System.IO.File.WriteAllText(File($"{name}.key"), certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+            _builder.WriteServerCertificate(name);
         }
 
-        System.IO.File.WriteAllText(File("admin.token"), Token);
-        System.IO.File.WriteAllText(File("master.password"), Dovecot.DovecotOptions.MasterPassword);
-        System.IO.File.WriteAllText(File("doveadm.password"), DoveadmPassword);
-        System.IO.File.WriteAllText(
-            File("users.json"),
-            JsonSerializer.Serialize(new
-            {
-                domains = new[] { "example.org", "old.example" },
-                users = Users.Select(name => new { name, password = "{PLAIN}secret" }),
-            }));
+        _builder.WriteClientCertificate("proxy-client", Public);
+        _builder.WriteClientCertificate("store-client", "store-2.mail.example.org");
+        _builder.Write("admin.token", Token);
+        _builder.Write("master.password", Dovecot.DovecotOptions.MasterPassword);
+        _builder.Write("doveadm.password", DoveadmPassword);
+        var users = Users.Select(name => ClusterBuilder.User(name));
+        _builder.WriteJson("users.json", new { domains = new[] { "example.org", "old.example" }, users });
     }
 
     private void Start(string kind, string example, string name, Action<JsonNode, string> adapt)
@@ -229,7 +210,7 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
 
         adapt(config, name);
         Change?.Invoke(config, name);
-        System.IO.File.WriteAllText(File($"{name}.json"), config.ToJsonString());
+        _builder.Write($"{name}.json", config.ToJsonString());
 
         // Tests freeze stores.
         var apart = kind == "store" ? Programs.OwnSession : [];

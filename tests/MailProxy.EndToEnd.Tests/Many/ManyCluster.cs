@@ -3,7 +3,6 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Many;
@@ -11,41 +10,33 @@ namespace MailProxy.EndToEnd.Tests.Many;
 /// <summary>One <c>mailproxy dev</c> process with three stores, for a test that empties or fills whole stores.</summary>
 internal sealed class ManyCluster : IMailCluster, IAsyncDisposable
 {
-    private readonly TempDirectory _folder = new();
+    private readonly ClusterBuilder _builder = new();
     private readonly HttpClient _http = new();
     private MailProxyProcess _process = null!;
-    private int _base;
 
     public string Authority => Path.Combine(Data, "tls", "ca.pem");
 
     public int ProcessId => _process.Id;
 
-    private string Data => _folder.File("data");
+    private string Data => _builder.File("data");
 
     /// <summary>Starts the cluster.</summary>
     /// <param name="users">The number of users in the directory. They are numbered from 1.</param>
     /// <param name="homeOf">Returns the home store of the user with this number, or null for none.</param>
-    public static async Task<ManyCluster> StartAsync(int users, Func<int, string?>? homeOf = null)
-    {
-        var cluster = new ManyCluster();
-        System.IO.Directory.CreateDirectory(cluster.Data);
-        var entries = Enumerable.Range(1, users).Select(number => homeOf?.Invoke(number) is { } home
-            ? (object)new { name = NameOf(number), password = "{PLAIN}secret", home }
-            : new { name = NameOf(number), password = "{PLAIN}secret" });
-        await File.WriteAllTextAsync(
-            Path.Combine(cluster.Data, "users.json"), JsonSerializer.Serialize(new { domains = new[] { "example.org" }, users = entries }));
-        cluster._base = PortBase.Find();
-        cluster._process = MailProxyProcess.Start(
-            "dev", "--one-process", "--stores", "3", "--port-base", cluster._base.ToString(CultureInfo.InvariantCulture), "--data", cluster.Data);
-        await cluster._process.SeeAsync("A mail cluster is running");
-        return cluster;
-    }
+    public static Task<ManyCluster> StartAsync(int users, Func<int, string?>? homeOf = null) =>
+        ClusterBuilder.StartAsync(new ManyCluster(), cluster =>
+        {
+            var entries = Enumerable.Range(1, users).Select(number => ClusterBuilder.User(NameOf(number), homeOf?.Invoke(number)));
+            cluster._builder.WriteUsers(entries, "data/users.json");
+            cluster._process = cluster._builder.StartDev("data", "--stores", "3");
+            return cluster._process.SeeAsync("A mail cluster is running");
+        });
 
     public static string NameOf(int number) => string.Create(CultureInfo.InvariantCulture, $"user{number}@example.org");
 
     public string FileOf(string name) => Path.Combine(Data, name);
 
-    public int Port(int standard) => _base + standard;
+    public int Port(int standard) => _builder.Port(standard);
 
     /// <summary>Starts a command with the proxy's configuration.</summary>
     public MailProxyProcess Start(params string[] arguments) => MailProxyProcess.Start([.. arguments, "--config", Path.Combine(Data, "proxy.json")]);
@@ -93,9 +84,8 @@ internal sealed class ManyCluster : IMailCluster, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _process.DisposeAsync();
+        await _builder.DisposeAsync();
         _http.Dispose();
-        _folder.Dispose();
     }
 
     private Uri Key(string key) => new($"http://127.0.0.1:{Port(7500)}/v1/kv/mailproxy/{key}");

@@ -48,17 +48,7 @@ internal sealed class NightCluster : IAsyncDisposable
     public static async Task<NightCluster> StartAsync(bool isFull)
     {
         ForeignProgram.Require("smtp-sink");
-        var night = new NightCluster();
-        try
-        {
-            await night.InstallAsync(isFull);
-            return night;
-        }
-        catch
-        {
-            await night.DisposeAsync();
-            throw;
-        }
+        return await ClusterBuilder.StartAsync(new NightCluster(), night => night.InstallAsync(isFull));
     }
 
     public async Task RestartRelayAsync(params string[] options)

@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
-using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
@@ -10,22 +8,22 @@ public sealed class DevClusterFixture : IAsyncLifetime, IMailCluster
 {
     private const int UserCount = 240;
 
-    private readonly TempDirectory _folder = new();
+    private readonly ClusterBuilder _builder = new();
     private int _lastUser;
 
     internal MailProxyProcess Process { get; private set; } = null!;
 
     /// <summary>The value of <c>--port-base</c>.</summary>
-    public int Base { get; private set; }
+    public int Base => Port(0);
 
     /// <summary>The value of <c>--data</c>.</summary>
-    public string Data => _folder.File("data");
+    public string Data => _builder.File("data");
 
     /// <summary>The CA's certificate.</summary>
     public string Authority => Path.Combine(Data, "tls", "ca.pem");
 
     /// <summary>Returns the port that the cluster uses in place of a standard port.</summary>
-    public int Port(int standard) => Base + standard;
+    public int Port(int standard) => _builder.Port(standard);
 
     /// <summary>
     /// Removes a killed proxy from the list in Consul. Otherwise other tests would wait for
@@ -39,12 +37,12 @@ public sealed class DevClusterFixture : IAsyncLifetime, IMailCluster
     }
 
     /// <summary>The result of <see cref="Port"/> as text.</summary>
-    public string PortText(int standard) => Port(standard).ToString(CultureInfo.InvariantCulture);
+    public string PortText(int standard) => _builder.PortText(standard);
 
     /// <summary>Returns a user for one test. The password is <c>secret</c>. Users with odd numbers are on store-1, and the others on store-2.</summary>
     public string TakeUser(string store = "store-1")
     {
-        lock (_folder)
+        lock (_builder)
         {
             do
             {
@@ -57,19 +55,13 @@ public sealed class DevClusterFixture : IAsyncLifetime, IMailCluster
 
     public async ValueTask InitializeAsync()
     {
-        System.IO.Directory.CreateDirectory(Data);
-        var users = Enumerable.Range(1, UserCount).Select(number => new { name = NameOf(number), password = "{PLAIN}secret", home = HomeOf(number) });
-        await File.WriteAllTextAsync(Path.Combine(Data, "users.json"), JsonSerializer.Serialize(new { domains = new[] { "example.org" }, users }));
-        Base = PortBase.Find();
-        Process = MailProxyProcess.Start("dev", "--one-process", "--port-base", PortText(0), "--data", Data, "--log", "debug");
+        var users = Enumerable.Range(1, UserCount).Select(number => ClusterBuilder.User(NameOf(number), HomeOf(number)));
+        _builder.WriteUsers(users, "data/users.json");
+        Process = _builder.StartDev("data", "--log", "debug");
         await Process.SeeAsync("A mail cluster is running");
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await Process.DisposeAsync();
-        _folder.Dispose();
-    }
+    public ValueTask DisposeAsync() => _builder.DisposeAsync();
 
     private static string NameOf(int number) => string.Create(CultureInfo.InvariantCulture, $"user{number}@example.org");
 

@@ -1,14 +1,11 @@
 using System.Globalization;
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using MailProxy.Dev.Agent;
 using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.HaProxy;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
-using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;
@@ -24,9 +21,8 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
     /// <summary>Each proxy has its own address, because HAProxy sends all health checks to the same port.</summary>
     private static readonly string[] Addresses = ["127.0.2.11", "127.0.2.12"];
 
-    private readonly TempDirectory _folder = new();
+    private readonly ClusterBuilder _builder = new();
     private EmbeddedConsulAgent? _agent;
-    private int _base;
 
     /// <summary>The users of the directory. Each has the password <c>secret</c>.</summary>
     internal static readonly string[] Users = ["alice@example.org", "o'brien@example.org", "bob@example.org", "bob+shop@example.org", "carol@example.org"];
@@ -38,10 +34,10 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
 
     internal HaProxyProcess? Balancer { get; private set; }
 
-    public string Authority => _folder.File("stores-ca.pem");
+    public string Authority => _builder.File("stores-ca.pem");
 
     /// <summary>Returns the port that the load balancer uses in place of a standard port.</summary>
-    public int Port(int standard) => _base + standard;
+    public int Port(int standard) => _builder.Port(standard);
 
     /// <summary>Returns the first proxy's endpoint for a standard port, to bypass the load balancer.</summary>
     internal IPEndPoint PastTheBalancer(int standard) => new(IPAddress.Parse(Addresses[0]), Port(standard));
@@ -53,11 +49,12 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
             return;
         }
 
-        _base = PortBase.Find();
-        var authority = new TestAuthority();
-        await WriteFilesAsync(authority);
-        _agent = await EmbeddedConsulAgent.StartAsync(new EmbeddedAgentOptions { Port = 0 }, NullLogger.Instance, TimeProvider.System, CancellationToken.None);
-        await StartDovecotAsync(authority);
+        _builder.WriteAuthority("stores-ca.pem");
+        _builder.WriteServerCertificate("tls");
+        _builder.WriteClientCertificate("proxy-client", "proxy");
+        _builder.WriteUsers(Users.Select(name => ClusterBuilder.User(name)));
+        _agent = await _builder.StartConsulAsync();
+        await StartDovecotAsync();
         await RegisterAsync();
         Proxies =
         [
@@ -66,24 +63,15 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
             Start("proxy-dovecot.json", 1),
         ];
         await Task.WhenAll(Proxies.Select(proxy => proxy.SeeAsync(" serves ")));
-        Balancer = await HaProxyProcess.StartWithFileAsync(_folder, MapBalancer(ShippedFile.Read("deploy", "haproxy", "haproxy.cfg")));
+        var balancing = MapBalancer(ShippedFile.Read("deploy", "haproxy", "haproxy.cfg"));
+        Balancer = _builder.Add(await HaProxyProcess.StartWithFileAsync(_builder.Folder, balancing));
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        IAsyncDisposable?[] parts = [Balancer, .. Proxies, Dovecot, _agent];
-        foreach (var part in parts)
-        {
-            await (part?.DisposeAsync() ?? ValueTask.CompletedTask);
-        }
-
-        _folder.Dispose();
-    }
+    public ValueTask DisposeAsync() => _builder.DisposeAsync();
 
     private async Task RegisterAsync()
     {
-        var config = _folder.File("operator.json");
-        await File.WriteAllTextAsync(config, MapProxy(ShippedFile.Read("config", "proxy-dovecot.json"), 0));
+        var config = _builder.Write("operator.json", MapProxy(ShippedFile.Read("config", "proxy-dovecot.json"), 0));
         foreach (var line in MapPage(PageBlock.Read("dovecot.md", "In Consul")[0].Text).Trim().Split('\n'))
         {
             await using var command = MailProxyProcess.Start(
@@ -94,38 +82,22 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
 
     private MailProxyProcess Start(string example, int index, params string[] more)
     {
-        var file = _folder.File(example);
-        File.WriteAllText(file, MapProxy(ShippedFile.Read("config", example), index));
-        return MailProxyProcess.Start(["proxy", "--config", file, .. more]);
+        var file = _builder.Write(example, MapProxy(ShippedFile.Read("config", example), index));
+        return _builder.Start(["proxy", "--config", file, .. more]);
     }
 
-    private async Task WriteFilesAsync(TestAuthority authority)
+    private async Task StartDovecotAsync()
     {
-        await File.WriteAllTextAsync(Authority, authority.Issuer.Root.ExportCertificatePem());
-        foreach (var (name, certificate) in new[] { ("tls", authority.Server()), ("proxy-client", authority.Client("proxy")) })
-        {
-            await File.WriteAllTextAsync(_folder.File(name + ".crt"), certificate.ExportCertificatePem());
-            await File.WriteAllTextAsync(_folder.File(name + ".key"), certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
-        }
-
-        await File.WriteAllTextAsync(
-            _folder.File("users.json"),
-            JsonSerializer.Serialize(new { domains = new[] { "example.org" }, users = Users.Select(name => new { name, password = "{PLAIN}secret" }) }));
-    }
-
-    private async Task StartDovecotAsync(TestAuthority authority)
-    {
-        // Dovecot's unprivileged processes must be able to traverse the folder.
-        File.SetUnixFileMode(_folder.Path, (UnixFileMode)0b111_001_001);
-        Dovecot = new DovecotServer(new DovecotOptions(_folder.File("dovecot"), Port(9100), DovecotTls.Required)
+        _builder.AllowTraversal();
+        Dovecot = _builder.Add(new DovecotServer(new DovecotOptions(_builder.File("dovecot"), Port(9100), DovecotTls.Required)
         {
             Setup = DovecotSetup.ManualWithCommands,
 
             // As at sites with shared folders.
             Plugins = [DovecotPlugin.Acl],
-        });
-        await Dovecot.InstallAsync(authority);
-        File.Copy(Dovecot.Options.Path("master.password"), _folder.File("master.password"));
+        }));
+        await Dovecot.InstallAsync(_builder.Authority);
+        File.Copy(Dovecot.Options.Path("master.password"), _builder.File("master.password"));
     }
 
     private string MapPage(string text) => text
@@ -143,8 +115,8 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
         .Replace("0.0.0.0", Addresses[index], StringComparison.Ordinal)
         .Replace("\"127.0.0.1\", \"Port\"", $"\"{Addresses[index]}\", \"Port\"", StringComparison.Ordinal)
         .Replace("127.0.0.1:8500", _agent!.Endpoint.ToString(), StringComparison.Ordinal)
-        .Replace("/var/lib/mailproxy/history", _folder.File("history"), StringComparison.Ordinal)
-        .Replace("/var/lib/mailproxy/routing.json", _folder.File($"routing-{index}.json"), StringComparison.Ordinal);
+        .Replace("/var/lib/mailproxy/history", _builder.File("history"), StringComparison.Ordinal)
+        .Replace("/var/lib/mailproxy/routing.json", _builder.File($"routing-{index}.json"), StringComparison.Ordinal);
 
     private string MapBalancer(string text) =>
         BalancerPort().Replace(text, port => port.Groups["before"].Value + Port(NumberOf(port)).ToString(CultureInfo.InvariantCulture))

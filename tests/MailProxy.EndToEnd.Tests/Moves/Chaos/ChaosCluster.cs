@@ -1,11 +1,7 @@
 using System.Globalization;
-using System.Net;
-using System.Security.Cryptography.X509Certificates;
-using System.Text.Json;
 using MailProxy.Dev.Agent;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
@@ -19,9 +15,7 @@ internal sealed class ChaosCluster : IChaosProxies, IAsyncDisposable
     private static readonly int[][] ProxyPorts = [[143, 110, 25], [993, 995, 24], [9143, 9110, 9124]];
     private static readonly int[][] StorePorts = [[9193, 9195, 9224, 9180], [9243, 9210, 587, 9280], [9293, 9295, 465, 7080]];
 
-    private readonly TempDirectory _folder = new();
-    private readonly TestAuthority _authority = new();
-    private readonly int _base = PortBase.Find();
+    private readonly ClusterBuilder _builder = new();
     private EmbeddedConsulAgent _agent = null!;
 
     public IReadOnlyList<ChaosNode> Proxies { get; private set; } = [];
@@ -29,65 +23,39 @@ internal sealed class ChaosCluster : IChaosProxies, IAsyncDisposable
     public IReadOnlyList<ChaosNode> Stores { get; private set; } = [];
 
     /// <summary>The configuration file for operators' commands.</summary>
-    public string OperatorFile => _folder.File("proxy-1.json");
+    public string OperatorFile => _builder.File("proxy-1.json");
 
     /// <summary>The address of Consul's API.</summary>
     public Uri Consul => new(_agent.Address);
 
     /// <summary>The CA that issues the cluster's certificates.</summary>
-    public TestAuthority Authority => _authority;
+    public TestAuthority Authority => _builder.Authority;
 
     /// <summary>Starts everything.</summary>
-    public static async Task<ChaosCluster> StartAsync(int users)
-    {
-        var cluster = new ChaosCluster();
-        try
-        {
-            await cluster.StartPartsAsync(users);
-            return cluster;
-        }
-        catch
-        {
-            await cluster.DisposeAsync();
-            throw;
-        }
-    }
+    public static Task<ChaosCluster> StartAsync(int users) => ClusterBuilder.StartAsync(new ChaosCluster(), cluster => cluster.StartPartsAsync(users));
 
     public static string ProxyName(int proxy) => Name("proxy", proxy);
 
-    public int ImapPort(int proxy) => _base + ProxyPorts[proxy][0];
+    public int ImapPort(int proxy) => _builder.Port(ProxyPorts[proxy][0]);
 
-    public int Pop3Port(int proxy) => _base + ProxyPorts[proxy][1];
+    public int Pop3Port(int proxy) => _builder.Port(ProxyPorts[proxy][1]);
 
-    public int MxPort(int proxy) => _base + ProxyPorts[proxy][2];
+    public int MxPort(int proxy) => _builder.Port(ProxyPorts[proxy][2]);
 
-    public int StoreHttpPort(int store) => _base + StorePorts[store][3];
+    public int StoreHttpPort(int store) => _builder.Port(StorePorts[store][3]);
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var node in Proxies.Concat(Stores))
-        {
-            await node.DisposeAsync();
-        }
-
-        if (_agent is not null)
-        {
-            await _agent.DisposeAsync();
-        }
-
-        _folder.Dispose();
-    }
+    public ValueTask DisposeAsync() => _builder.DisposeAsync();
 
     private async Task StartPartsAsync(int users)
     {
-        _agent = await EmbeddedConsulAgent.StartAsync(
-            new EmbeddedAgentOptions { Port = 0 }, NullLogger.Instance, TimeProvider.System, CancellationToken.None);
-        await WriteUsersAsync(users);
-        await WriteCertificatesAsync();
-        Stores = [.. await Task.WhenAll(Enumerable.Range(0, Size).Select(async number =>
-            new ChaosNode(Name("store", number), " serves ", "store", "--config", await WriteAsync(Name("store", number), Store(number)))))];
-        Proxies = [.. await Task.WhenAll(Enumerable.Range(0, Size).Select(async number =>
-            new ChaosNode(Name("proxy", number), "serves imap", "proxy", "--config", await WriteAsync(Name("proxy", number), Proxy(number)))))];
+        _agent = await _builder.StartConsulAsync();
+        _builder.WriteUsers(Enumerable.Range(0, users).Select(number => ClusterBuilder.User(ChaosUser.NameOf(number), ChaosUser.HomeOf(number))));
+        _builder.WriteAuthority("ca.pem");
+        _builder.WriteServerCertificate("server");
+        _builder.WriteClientCertificate("proxy", "proxy");
+        _builder.WriteClientCertificate("store", "store");
+        Stores = [.. Enumerable.Range(0, Size).Select(number => AddNode("store", number, " serves ", Store(number)))];
+        Proxies = [.. Enumerable.Range(0, Size).Select(number => AddNode("proxy", number, "serves imap", Proxy(number)))];
         foreach (var node in Stores.Concat(Proxies))
         {
             await node.StartAsync();
@@ -98,8 +66,8 @@ internal sealed class ChaosCluster : IChaosProxies, IAsyncDisposable
 
     private object Proxy(int number) => new
     {
-        Node = new { Name = Name("proxy", number), HostName = "localhost", Address = "127.0.0.1" },
-        Listeners = new[] { "imap", "pop3", "mx" }.Select((protocol, index) => Listener(protocol, _base + ProxyPorts[number][index], "none")),
+        Node = ClusterBuilder.Node(Name("proxy", number)),
+        Listeners = new[] { "imap", "pop3", "mx" }.Select((protocol, index) => _builder.Listener(protocol, ProxyPorts[number][index], "none")),
         Authentication = new { ClearText = "loopback" },
 
         // All clients have the same address, so raise the per-address limits.
@@ -111,9 +79,9 @@ internal sealed class ChaosCluster : IChaosProxies, IAsyncDisposable
 
     private object Store(int number) => new
     {
-        Node = new { Name = Name("store", number), HostName = "localhost", Address = "127.0.0.1" },
-        Store = new { Data = _folder.File(Name("store", number)) },
-        Listeners = new[] { "imap", "pop3", "lmtp", "http" }.Select((protocol, index) => Listener(protocol, _base + StorePorts[number][index], "implicit")),
+        Node = ClusterBuilder.Node(Name("store", number)),
+        Store = new { Data = _builder.File(Name("store", number)) },
+        Listeners = new[] { "imap", "pop3", "lmtp", "http" }.Select((protocol, index) => _builder.Listener(protocol, StorePorts[number][index], "implicit")),
         Tls = new { Certificate = "server.crt", Key = "server.key", ClientAuthorities = "ca.pem", RequireClientCertificate = true },
         Access = new { TrustedClients = new[] { "proxy" }, TrustedStores = new[] { "store" } },
         Moves = new { Authorities = "ca.pem", ClientCertificate = "store.crt", ClientKey = "store.key" },
@@ -123,37 +91,9 @@ internal sealed class ChaosCluster : IChaosProxies, IAsyncDisposable
         Log = new { Level = "debug" },
     };
 
-    private static object Listener(string protocol, int port, string tls) => new { Protocol = protocol, Address = "127.0.0.1", Port = port, Tls = tls };
-
-    private async Task<string> WriteAsync(string name, object configuration)
+    private ChaosNode AddNode(string kind, int number, string ready, object configuration)
     {
-        var file = _folder.File(name + ".json");
-        await File.WriteAllTextAsync(file, JsonSerializer.Serialize(configuration));
-        return file;
-    }
-
-    private async Task WriteUsersAsync(int users)
-    {
-        var entries =
-            Enumerable.Range(0, users).Select(number => new { name = ChaosUser.NameOf(number), password = "{PLAIN}secret", home = ChaosUser.HomeOf(number) });
-        await File.WriteAllTextAsync(_folder.File("users.json"), JsonSerializer.Serialize(new { domains = new[] { "example.org" }, users = entries }));
-    }
-
-    private async Task WriteCertificatesAsync()
-    {
-        await File.WriteAllTextAsync(_folder.File("ca.pem"), _authority.Issuer.Root.ExportCertificatePem());
-        using var server = _authority.Server();
-        await WriteAsync("server", server);
-        foreach (var name in new[] { "proxy", "store" })
-        {
-            using var client = _authority.Client(name);
-            await WriteAsync(name, client);
-        }
-    }
-
-    private async Task WriteAsync(string name, X509Certificate2 certificate)
-    {
-        await File.WriteAllTextAsync(_folder.File(name + ".crt"), certificate.ExportCertificatePem());
-        await File.WriteAllTextAsync(_folder.File(name + ".key"), certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+        var name = Name(kind, number);
+        return _builder.Add(new ChaosNode(name, ready, kind, "--config", _builder.WriteJson($"{name}.json", configuration)));
     }
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net.Http.Json;
-using System.Text.Json;
 using MailProxy.Dev.Agent;
 using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.Moves.Chaos;
@@ -21,14 +20,11 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
     public const string Store = "shared";
 
     private const int Size = ChaosCluster.Size;
-    private const UnixFileMode Passable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute
-        | UnixFileMode.OtherExecute;
 
     // The IMAP, POP3 and MX ports of each proxy, as offsets from the base port that PortBase has found.
     private static readonly int[][] ProxyPorts = [[143, 110, 25], [993, 995, 24], [9143, 9110, 9124]];
 
-    private readonly TempDirectory _folder = new();
-    private readonly int _base = PortBase.Find();
+    private readonly ClusterBuilder _builder = new();
     private readonly int _otherBase = PortBase.Find();
     private EmbeddedConsulAgent? _agent;
 
@@ -37,13 +33,13 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
     public IReadOnlyList<GuardedDovecot> Servers { get; private set; } = [];
 
     /// <summary>The configuration file for operators' commands.</summary>
-    public string OperatorFile => _folder.File("proxy-1.json");
+    public string OperatorFile => _builder.File("proxy-1.json");
 
-    public int ImapPort(int proxy) => _base + ProxyPorts[proxy][0];
+    public int ImapPort(int proxy) => _builder.Port(ProxyPorts[proxy][0]);
 
-    public int Pop3Port(int proxy) => _base + ProxyPorts[proxy][1];
+    public int Pop3Port(int proxy) => _builder.Port(ProxyPorts[proxy][1]);
 
-    public int MxPort(int proxy) => _base + ProxyPorts[proxy][2];
+    public int MxPort(int proxy) => _builder.Port(ProxyPorts[proxy][2]);
 
     /// <summary>The address of Consul's API.</summary>
     public Uri Consul => new(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{ConsulPort}"));
@@ -51,15 +47,13 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
     /// <summary>Starts everything, and waits until each user has a server.</summary>
     public async Task StartAsync(int users)
     {
-        // Dovecot's unprivileged processes must be able to traverse the folder.
-        File.SetUnixFileMode(_folder.Path, Passable);
-        await WriteFilesAsync(users);
+        _builder.AllowTraversal();
+        WriteFiles(users);
         Servers = [.. Enumerable.Range(0, Size).Select(number =>
             new GuardedDovecot(string.Create(CultureInfo.InvariantCulture, $"mail-{number + 1}"), Dovecot(number), journal))];
-        var authority = new TestAuthority();
         foreach (var server in Servers)
         {
-            await DovecotServer.WriteAsync(server.Options, authority);
+            await DovecotServer.WriteAsync(server.Options, _builder.Authority);
             await server.StartAsync();
         }
 
@@ -70,7 +64,7 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
         }
 
         Proxies = [.. Enumerable.Range(0, Size).Select(number =>
-            new ChaosNode(ChaosCluster.ProxyName(number), "serves imap", "proxy", "--config", _folder.File(ChaosCluster.ProxyName(number) + ".json")))];
+            new ChaosNode(ChaosCluster.ProxyName(number), "serves imap", "proxy", "--config", _builder.File(ChaosCluster.ProxyName(number) + ".json")))];
         await Task.WhenAll(Proxies.Select(proxy => proxy.StartAsync()));
         await SettleAsync();
     }
@@ -103,7 +97,7 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
     /// <summary>Starts Consul with its saved data.</summary>
     public async Task StartConsulAsync() =>
         _agent = await EmbeddedConsulAgent.StartAsync(
-            new EmbeddedAgentOptions { Port = ConsulPort, DataFile = _folder.File("consul.json") }, NullLogger.Instance, TimeProvider.System, CancellationToken.None);
+            new EmbeddedAgentOptions { Port = ConsulPort, DataFile = _builder.File("consul.json") }, NullLogger.Instance, TimeProvider.System, CancellationToken.None);
 
     public ValueTask StopConsulAsync() => _agent!.DisposeAsync();
 
@@ -115,17 +109,17 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
         }
 
         await (_agent?.DisposeAsync() ?? ValueTask.CompletedTask);
-        _folder.Dispose();
+        await _builder.DisposeAsync();
     }
 
-    private int ConsulPort => _base + 7500;
+    private int ConsulPort => _builder.Port(7500);
 
     private DovecotOptions Dovecot(int number) => new(
-        _folder.File(string.Create(CultureInfo.InvariantCulture, $"mail-{number + 1}")),
-        number == 0 ? _base + 9200 : _otherBase + 9000 + (100 * number),
+        _builder.File(string.Create(CultureInfo.InvariantCulture, $"mail-{number + 1}")),
+        number == 0 ? _builder.Port(9200) : _otherBase + 9000 + (100 * number),
         DovecotTls.None)
     {
-        Mail = _folder.File("mail"),
+        Mail = _builder.File("mail"),
 
         // The checks read the log, and all clients have one address.
         More = $$"""
@@ -159,24 +153,22 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
         string PortOf(int service) => (server.Options.FirstPort + service).ToString(CultureInfo.InvariantCulture);
     }
 
-    private async Task WriteFilesAsync(int users)
+    private void WriteFiles(int users)
     {
-        await File.WriteAllTextAsync(_folder.File("master"), DovecotOptions.MasterPassword + "\n");
-        await File.WriteAllTextAsync(_folder.File("fence"), ServerFence.Command(_folder.Path));
-        File.SetUnixFileMode(_folder.File("fence"), Passable);
-        var entries = Enumerable.Range(0, users).Select(number => new { name = ChaosUser.NameOf(number), password = "{PLAIN}secret", home = Store });
-        await File.WriteAllTextAsync(_folder.File("users.json"), JsonSerializer.Serialize(new { domains = new[] { "example.org" }, users = entries }));
+        _builder.Write("master", DovecotOptions.MasterPassword + "\n");
+        var fence = _builder.Write("fence", ServerFence.Command(_builder.Folder.Path));
+        File.SetUnixFileMode(fence, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        _builder.WriteUsers(Enumerable.Range(0, users).Select(number => ClusterBuilder.User(ChaosUser.NameOf(number), Store)));
         for (var number = 0; number < Size; number++)
         {
-            await File.WriteAllTextAsync(_folder.File(ChaosCluster.ProxyName(number) + ".json"), JsonSerializer.Serialize(Proxy(number)));
+            _builder.WriteJson(ChaosCluster.ProxyName(number) + ".json", Proxy(number));
         }
     }
 
     private object Proxy(int number) => new
     {
-        Node = new { Name = ChaosCluster.ProxyName(number), HostName = "localhost", Address = "127.0.0.1" },
-        Listeners = new[] { "imap", "pop3", "mx" }
-            .Select((protocol, index) => new { Protocol = protocol, Address = "127.0.0.1", Port = _base + ProxyPorts[number][index], Tls = "none" }),
+        Node = ClusterBuilder.Node(ChaosCluster.ProxyName(number)),
+        Listeners = new[] { "imap", "pop3", "mx" }.Select((protocol, index) => _builder.Listener(protocol, ProxyPorts[number][index], "none")),
         Authentication = new { ClearText = "loopback" },
 
         // All clients have the same address, so raise the per-address limits.
@@ -185,10 +177,10 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
         Consul = new { Address = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{ConsulPort}") },
         Routing = new
         {
-            LastGood = new { File = _folder.File(ChaosCluster.ProxyName(number) + ".routes") },
+            LastGood = new { File = _builder.File(ChaosCluster.ProxyName(number) + ".routes") },
 
             // A server gets its users back within a second, so that there is time for more faults.
-            Servers = new { Fence = _folder.File("fence"), PlacesPerSecond = 2_000 },
+            Servers = new { Fence = _builder.File("fence"), PlacesPerSecond = 2_000 },
         },
         Stores = new { Login = "master", DovecotOptions.MasterUser, MasterPasswordFile = "master" },
     };
