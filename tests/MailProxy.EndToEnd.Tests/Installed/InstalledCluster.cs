@@ -76,11 +76,13 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
     public Task<string> RunAsync(int exit, params string[] arguments) => EndAsync(MailProxyProcess.Start([.. arguments, "--config", File($"{Public}.json")]), exit);
 
     /// <summary>The same, with an operator's token as docs/install.md gives it.</summary>
-    public Task<string> RunAsOperatorAsync(int exit, params string[] arguments)
+    public Task<string> RunAsOperatorAsync(int exit, params string[] arguments) => EndAsync(StartAsOperator(arguments), exit);
+
+    public MailProxyProcess StartAsOperator(params string[] arguments)
     {
         var export = PageBlock.Read("install.md", "Let commands reach the proxies").Single(block => block.Text.Contains("ConsulTokenFile", StringComparison.Ordinal));
-        return EndAsync(MailProxyProcess.StartWithin(
-            ["bash", "-euc", $"cd '{_builder.Folder.Path}'\n{export.Text}exec \"$@\"", "bash"], [.. arguments, "--config", File($"{Public}.json")]), exit);
+        return MailProxyProcess.StartWithin(
+            ["bash", "-euc", $"cd '{_builder.Folder.Path}'\n{export.Text}exec \"$@\"", "bash"], [.. arguments, "--config", File($"{Public}.json")]);
     }
 
     /// <summary>Starts a command in a terminal, with the configuration of a node for operations.</summary>

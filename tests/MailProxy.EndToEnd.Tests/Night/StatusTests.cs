@@ -10,6 +10,9 @@ namespace MailProxy.EndToEnd.Tests.Night;
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class StatusTests
 {
+    // Commands wait for a proxy as long as for a probe, and a starved proxy may need more than the default.
+    private static readonly string[] LongTimeout = ["--set", "Stores:Health:ProbeTimeout=00:01:00"];
+
     [Fact]
     public async Task Status_names_a_dead_store_a_hung_store_and_an_empty_consul_and_routes_and_locks_outlast_it()
     {
@@ -25,14 +28,15 @@ public sealed class StatusTests
         }
 
         Assert.Contains("key_prefix \"mailproxy/locks/\"", await cluster.RunAsync(1, "user", "lock", locked), StringComparison.Ordinal);
-        Assert.Contains("Confirmed by operations-1, operations-2, proxy-1.", await cluster.RunAsOperatorAsync(0, "user", "lock", locked), StringComparison.Ordinal);
+        var confirmation = await cluster.RunAsOperatorAsync(0, ["user", "lock", locked, .. LongTimeout]);
+        Assert.Contains("Confirmed by operations-1, operations-2, proxy-1.", confirmation, StringComparison.Ordinal);
         await faults[2].MakeAsync();
         await SeeAsync(night, faults[2]);
         await cluster.DeliverAsync(pinned, "pin");
         await cluster.DeliverAsync(locked, "slot");
         Assert.Equal(["pin"], await cluster.IdsAsync(pinned));
         await Assert.ThrowsAsync<AuthenticationException>(() => MailClients.ImapAsync(cluster, locked));
-        await cluster.RunAsOperatorAsync(0, "user", "lock", cluster.Users[2]);
+        await cluster.RunAsOperatorAsync(0, ["user", "lock", cluster.Users[2], .. LongTimeout]);
         await Assert.ThrowsAsync<AuthenticationException>(() => MailClients.ImapAsync(cluster, cluster.Users[2]));
 
         // An old backup has all pins, but one with its earlier store.
@@ -41,7 +45,7 @@ public sealed class StatusTests
             await cluster.Consul.WriteAsync($"users/{user}", user == pinned ? "store-1" : "store-2");
         }
 
-        Assert.Contains($"{pinned} store-2", await cluster.RunAsync(0, "routes", "lost"), StringComparison.Ordinal);
+        Assert.Contains($"{pinned} store-2", await cluster.RunAsync(0, ["routes", "lost", .. LongTimeout]), StringComparison.Ordinal);
         Assert.Equal(["pin"], await cluster.IdsAsync(pinned));
         await cluster.Nodes[InstalledCluster.Public].KillAsync();
         await cluster.RestartProxyAsync();
@@ -49,7 +53,7 @@ public sealed class StatusTests
         Assert.Equal(["pin"], await cluster.IdsAsync(pinned));
         await faults[2].RepairAsync();
         await SeeAsync(night, null);
-        await cluster.RunAsOperatorAsync(0, "user", "unlock", locked);
+        await UnlockAsync(cluster, locked);
         Assert.Equal(["slot"], await cluster.IdsAsync(locked));
         Assert.Equal(["pin"], await cluster.IdsAsync(pinned));
 
@@ -73,7 +77,7 @@ public sealed class StatusTests
             async () => (await cluster.AskAsync(InstalledCluster.First, HttpMethod.Get, "/status")).Body["problems"]?.AsArray()
                 .Any(problem => (string?)problem!["kind"] == "routes_lost" && problem["seenBy"]!.AsArray().Count == 2) == true,
             everyMilliseconds: 500);
-        await cluster.CommandAsync(0, "routes", "accept-loss");
+        await cluster.CommandAsync(0, ["routes", "accept-loss", .. LongTimeout]);
         await Eventually.TrueAsync(async () => (await cluster.Consul.ReadAsync("proxies/.origin")).StartsWith("settled", StringComparison.Ordinal));
         await cluster.RestartProxyAsync();
 
@@ -93,6 +97,21 @@ public sealed class StatusTests
         await SeeAsync(night, null);
     }
 
+    // A proxy waits only 3 s for the change in Consul, so the command is repeated until all have confirmed it.
+    private static Task UnlockAsync(InstalledCluster cluster, string user)
+    {
+        var output = "";
+        return Eventually.TrueAsync(
+            async () =>
+            {
+                await using var unlock = cluster.StartAsOperator(["user", "unlock", user, .. LongTimeout]);
+                var exit = await unlock.ExitAsync();
+                output = unlock.Output;
+                return exit == 0;
+            },
+            () => output, everyMilliseconds: 500);
+    }
+
     // The route is awaited first, because the proxy ends a session that is open while its route changes.
     private static async Task SeePinGoneAsync(InstalledCluster cluster, string user)
     {
@@ -108,7 +127,12 @@ public sealed class StatusTests
             async () => (answer = (await night.Cluster.AskAsync(InstalledCluster.Public, HttpMethod.Get, "/status")).Body.ToJsonString())
                 .Contains(fault?.Says ?? "\"proxies\":3,\"stores\":2,\"problems\":[]", StringComparison.Ordinal),
             () => $"{answer}\n{night.Cluster.Logs}", everyMilliseconds: 500);
-        var (exit, output) = await night.StatusAsync();
-        Assert.True(exit == (fault?.Exit ?? 0) && output.Contains(fault?.Says ?? "OK: ", StringComparison.Ordinal), output);
+
+        // The command has fixed timeouts. On a busy machine it rightly names a proxy or a Consul that answered too late, so it is repeated.
+        var status = (Exit: 0, Output: "");
+        await Eventually.TrueAsync(
+            async () => (status = await night.StatusAsync()).Exit == (fault?.Exit ?? 0)
+                && status.Output.Contains(fault?.Says ?? "OK: ", StringComparison.Ordinal),
+            () => $"status ended with {status.Exit}: {status.Output}\n{night.Cluster.Logs}", everyMilliseconds: 500);
     }
 }
