@@ -1,19 +1,33 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MailProxy.Dev.Agent;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary><c>mailproxy route</c> next to a running cluster. It uses the same directory and the same Consul as the cluster.</summary>
-[Collection(nameof(DevClusterCollection))]
-[Trait(Tier.Name, Tier.Slow)]
-public sealed class RouteCommandTests(DevClusterFixture cluster) : IDisposable
+/// <summary><c>mailproxy route</c> and <c>domain list</c>, with a Consul that knows two stores.</summary>
+public sealed class RouteCommandTests : IAsyncLifetime
 {
-    private readonly TempDirectory _folder = new();
+    private readonly ClusterBuilder _builder = new();
+    private EmbeddedConsulAgent _consul = null!;
 
-    public void Dispose() => _folder.Dispose();
+    public async ValueTask InitializeAsync()
+    {
+        _consul = await _builder.StartConsulAsync();
+        using var http = new HttpClient();
+        foreach (var store in new[] { "store-1", "store-2" })
+        {
+            var meta = new { imaps = "993", lmtp = "24", login = "external", tls = "implicit" };
+            var service = new { ID = store, Name = "mail-store", Address = "127.0.0.1", Meta = meta };
+            using var answer = await http.PutAsync(
+                new Uri($"{_consul.Address}/v1/agent/service/register"), new StringContent(JsonSerializer.Serialize(service)));
+            answer.EnsureSuccessStatusCode();
+        }
+    }
+
+    public ValueTask DisposeAsync() => _builder.DisposeAsync();
 
     [Fact]
     public async Task It_shows_every_rule_the_store_and_the_connection()
@@ -39,9 +53,6 @@ public sealed class RouteCommandTests(DevClusterFixture cluster) : IDisposable
         var user = $"route{Guid.NewGuid():n}@example.org";
         await PinAsync(user, "store-99");
         var (exit, text) = await RunAsync(user);
-
-        // Other tests share this cluster, whose status would warn of the pin.
-        await PinAsync(user, "store-1");
         Assert.Equal(1, exit);
         Assert.Contains("no route", text, StringComparison.Ordinal);
         Assert.Contains("store-99, which is not listed", text, StringComparison.Ordinal);
@@ -50,6 +61,7 @@ public sealed class RouteCommandTests(DevClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Long)]
     public async Task Without_consul_it_names_the_address_that_does_not_answer()
     {
         var (exit, text) = await RunAsync("alice@example.org", "--set", "Consul:Address=127.0.0.1:1");
@@ -90,7 +102,7 @@ public sealed class RouteCommandTests(DevClusterFixture cluster) : IDisposable
     private async Task PutAsync(string key, string value)
     {
         using var http = new HttpClient();
-        using var put = await http.PutAsync(new Uri($"http://127.0.0.1:{cluster.Port(7500)}/v1/kv/{key}"), new StringContent(value));
+        using var put = await http.PutAsync(new Uri($"{_consul.Address}/v1/kv/{key}"), new StringContent(value));
         Assert.Equal("true", (await put.Content.ReadAsStringAsync()).Trim());
     }
 
@@ -98,23 +110,16 @@ public sealed class RouteCommandTests(DevClusterFixture cluster) : IDisposable
 
     private async Task<(int Exit, string Output)> RunCommandAsync(string user, string[] words)
     {
-        var users = _folder.File("users.json");
-        await File.WriteAllTextAsync(users, JsonSerializer.Serialize(new
-        {
-            domains = new[] { "example.org" },
-            users = new[] { new { name = user.EndsWith("@example.org", StringComparison.Ordinal) ? user : "alice@example.org", password = "{PLAIN}x",
-                home = "store-1" } },
-        }));
-        await File.WriteAllTextAsync(_folder.File("proxy.json"), JsonSerializer.Serialize(new Dictionary<string, object>
+        _builder.WriteUsers([ClusterBuilder.User(user.EndsWith("@example.org", StringComparison.Ordinal) ? user : "alice@example.org", "store-1")]);
+        var config = _builder.WriteJson("proxy.json", new Dictionary<string, object>
         {
             ["Node"] = new { Name = "route", HostName = "localhost" },
             ["Listeners"] = new[] { new { Protocol = "imap", Address = "127.0.0.1", Port = 0, Tls = "none" } },
-            ["Directory"] = new { Provider = "file", File = new { Path = users } },
-            ["Consul"] = new { Address = $"127.0.0.1:{cluster.Port(7500)}" },
+            ["Directory"] = new { Provider = "file", File = new { Path = "users.json" } },
+            ["Consul"] = new { Address = _consul.Endpoint.ToString() },
             ["Stores"] = new { Login = "password" },
-        }));
-        await using var process = MailProxyProcess.Start([.. words, "--config", _folder.File("proxy.json")]);
-        var exit = await process.ExitAsync();
-        return (exit, exit == 0 ? process.StandardOutput : process.Output);
+        });
+        var result = await InProcess.RunAsync([.. words, "--config", config]);
+        return (result.Exit, result.Exit == 0 ? result.StandardOutput : result.Output);
     }
 }

@@ -7,7 +7,6 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary><c>mailproxy user test</c> and <c>user flush</c>, as an operator runs them.</summary>
-[Trait(Tier.Name, Tier.Slow)]
 public sealed class UserCommandTests : IDisposable
 {
     private readonly TempDirectory _folder = new();
@@ -24,10 +23,10 @@ public sealed class UserCommandTests : IDisposable
     [InlineData("any@lab.example", "x", 0, "the chain asks, in this order: lab", "verdict: Authenticated (lab: static)")]
     public async Task User_test_prints_every_step_and_the_result(string user, string password, int exit, params string[] told)
     {
-        await using var process = await TestAsync(user, password);
-        Assert.Equal(exit, await process.ExitAsync());
-        Assert.All(told, text => Assert.Contains(text, process.Output, StringComparison.Ordinal));
-        Assert.DoesNotContain("right", process.Output, StringComparison.Ordinal);
+        var result = await TestAsync(user, password);
+        Assert.Equal(exit, result.Exit);
+        Assert.All(told, text => Assert.Contains(text, result.Output, StringComparison.Ordinal));
+        Assert.DoesNotContain("right", result.Output, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -43,20 +42,20 @@ public sealed class UserCommandTests : IDisposable
             """));
         await File.WriteAllTextAsync(_folder.File("proxy.json"), configuration.ToJsonString(), TestContext.Current.CancellationToken);
         var token = issuer.Token(claims => claims["aud"] = audience, user: "ann@example.org");
-        await using var process = MailProxyProcess.StartWithin(
-            Feed(token), ["user", "test", "ann@example.org", "--mechanism", "OAUTHBEARER", "--config", _folder.File("proxy.json")]);
-        Assert.Equal(exit, await process.ExitAsync());
-        Assert.Contains($"tokens: a JWT of '{issuer.Url}', signed by RS256, key 'key-1'", process.Output, StringComparison.Ordinal);
-        Assert.Contains(told, process.Output, StringComparison.Ordinal);
-        Assert.All(token.Split('.'), part => Assert.DoesNotContain(part, process.Output, StringComparison.Ordinal));
+        var result = await InProcess.PipeAsync(
+            token, ["user", "test", "ann@example.org", "--mechanism", "OAUTHBEARER", "--config", _folder.File("proxy.json")]);
+        Assert.Equal(exit, result.Exit);
+        Assert.Contains($"tokens: a JWT of '{issuer.Url}', signed by RS256, key 'key-1'", result.Output, StringComparison.Ordinal);
+        Assert.Contains(told, result.Output, StringComparison.Ordinal);
+        Assert.All(token.Split('.'), part => Assert.DoesNotContain(part, result.Output, StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task Json_is_for_scripts()
     {
-        await using var process = await TestAsync("ann@example.org", "right", "--json");
-        Assert.Equal(0, await process.ExitAsync());
-        var report = process.Json;
+        var result = await TestAsync("ann@example.org", "right", "--json");
+        Assert.Equal(0, result.Exit);
+        var report = JsonNode.Parse(result.StandardOutput)!;
         Assert.Equal("authenticated", (string?)report["verdict"]!["outcome"]);
         Assert.Equal("store-7", (string?)report["verdict"]!["user"]!["home"]);
         Assert.Equal("10G", (string?)report["verdict"]!["user"]!["attributes"]!["quota"]);
@@ -67,12 +66,13 @@ public sealed class UserCommandTests : IDisposable
     {
         await ConfigureAsync();
         File.Delete(_folder.File("staff.json"));
-        await using var away = MailProxyProcess.StartWithin(Feed("right"), "user", "test", "ann@example.org", "--config", _folder.File("proxy.json"));
-        Assert.Equal(1, await away.ExitAsync());
+        var away = await InProcess.PipeAsync("right", "user", "test", "ann@example.org", "--config", _folder.File("proxy.json"));
+        Assert.Equal(1, away.Exit);
         Assert.Contains("staff.json", away.Output, StringComparison.Ordinal);
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task Flush_reaches_a_proxy_or_reports_why_not()
     {
         await ConfigureAsync();
@@ -88,13 +88,10 @@ public sealed class UserCommandTests : IDisposable
         Assert.Equal(2, await nowhere.ExitAsync());
     }
 
-    // A command prefix that pipes one line to standard input, like "echo ... | mailproxy".
-    private static string[] Feed(string line) => ["sh", "-c", "printf '%s\\n' \"$0\" | \"$@\"", line];
-
-    private async Task<MailProxyProcess> TestAsync(string user, string password, params string[] more)
+    private async Task<InProcess.Result> TestAsync(string user, string password, params string[] more)
     {
         await ConfigureAsync();
-        return MailProxyProcess.StartWithin(Feed(password), ["user", "test", user, "--config", _folder.File("proxy.json"), .. more]);
+        return await InProcess.PipeAsync(password, ["user", "test", user, "--config", _folder.File("proxy.json"), .. more]);
     }
 
     private async Task ConfigureAsync()

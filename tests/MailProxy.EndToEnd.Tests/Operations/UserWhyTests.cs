@@ -228,7 +228,7 @@ public sealed class UserWhyTests : IAsyncLifetime
 
     private async Task<(int Exit, string Said)> WhyAsync(string user)
     {
-        await using var why = MailProxyProcess.Start("user", "why", user, "--config", Config);
-        return (await why.ExitAsync(), why.Output);
+        var why = await InProcess.RunAsync("user", "why", user, "--config", Config);
+        return (why.Exit, why.Output);
     }
 }

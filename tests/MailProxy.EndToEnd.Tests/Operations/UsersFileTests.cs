@@ -5,7 +5,6 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>The commands that write the users file: <c>mailproxy user add</c>, <c>user password</c> and <c>import</c>.</summary>
-[Trait(Tier.Name, Tier.Slow)]
 public sealed class UsersFileTests : IDisposable
 {
     private const string Unfinished =
@@ -82,10 +81,9 @@ public sealed class UsersFileTests : IDisposable
 
     private async Task<string> RunAsync(string input, int exit, string told, params string[] arguments)
     {
-        await using var process =
-            MailProxyProcess.StartWithin(["sh", "-c", "printf '%s\\n' \"$0\" | \"$@\"", input], [.. arguments, "--config", _folder.File("proxy.json")]);
-        Assert.True(await process.ExitAsync() == exit, process.Output);
-        Assert.Contains(told, process.Output, StringComparison.Ordinal);
-        return process.Output;
+        var result = await InProcess.PipeAsync(input, [.. arguments, "--config", _folder.File("proxy.json")]);
+        Assert.True(result.Exit == exit, result.Output);
+        Assert.Contains(told, result.Output, StringComparison.Ordinal);
+        return result.Output;
     }
 }

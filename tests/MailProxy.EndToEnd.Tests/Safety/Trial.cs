@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using MailProxy.Configuration;
+using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Hosting;
 using MailProxy.Hosting.Reloading;
 using MailProxy.Testing;
@@ -194,7 +195,7 @@ internal sealed class Trial(Plan plan, Site site, TestIssuer issuer)
 
     private async Task<bool> CommandAsync(params string[] words)
     {
-        var (exit, output) = await Terminal.RunAsync([.. words, "--config", site.File]);
+        var (exit, output, _) = await InProcess.RunAsync([.. words, "--config", site.File]);
         _outputs.Enqueue(($"the output of {words[0]}", output));
         _oracle.Remarks.Enqueue($"{string.Join(' ', words)}: {output}");
         return exit == 0;
