@@ -57,8 +57,8 @@ jobs:
           - sites/dovecot-2.4
           - deployment/kubernetes
           - deployment/bare-debian
-          # Version 1.1.0.
-          - deployment/mixed-versions 621d944f
+          # The previous release, 1.2.0.
+          - deployment/mixed-versions c207bdc1
           - deployment/new-cluster "$(deploy/deb/build --program TestResults/program)"
           - deployment/seeded-clusters "$(deploy/deb/build --program TestResults/program)" --tasks
     steps:

@@ -20,14 +20,14 @@ public sealed record DeletionResult(long Messages, long Octets, long SetAside, l
 /// <param name="HasStagedMail">True if a staged copy has a message or a script.</param>
 public sealed record KeptCopies(OldCopySize? Old, bool HasStagedMail)
 {
-    /// <summary>True while the user's Maildir lags behind the store. Null from stores up to version 1.1.0.</summary>
-    public bool? IsMaildirBehind { get; init; }
+    /// <summary>True while the user's Maildir lags behind the store.</summary>
+    public required bool IsMaildirBehind { get; init; }
 
-    /// <summary>True if the store writes Maildirs, which another server could use too. Null from stores up to version 1.1.0.</summary>
-    public bool? HasMaildirs { get; init; }
+    /// <summary>True if the store writes Maildirs, which another server could use too.</summary>
+    public required bool HasMaildirs { get; init; }
 }
 
-/// <param name="Since">The time of the fence. Stores up to commit e2ebe377 recorded none.</param>
+/// <param name="Since">The time of the fence. Null if the fence's record has none.</param>
 public sealed record OldCopySize(DateTimeOffset? Since, long Messages, long Octets);
 
 /// <summary>The answer to <c>GET /moves/users/{user}/export/{mailbox}/digests?after=UID</c>.</summary>
@@ -37,4 +37,4 @@ public sealed record DigestPage(IReadOnlyDictionary<uint, UInt128> Messages, boo
 /// <summary>What a command needs of the answer to <c>GET /moves/users/{user}/export/{mailbox}</c>.</summary>
 public sealed record ListedPage(IReadOnlyList<ListedMessage> Messages, bool IsLast);
 
-public sealed record ListedMessage(uint Uid, ushort Flags, IReadOnlyList<string> Keywords, DateTimeOffset InternalDate, long Size);
+public sealed record ListedMessage(uint Uid, long Size);

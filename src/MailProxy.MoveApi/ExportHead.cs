@@ -9,7 +9,7 @@ namespace MailProxy.MoveApi;
 /// <param name="LastUidValidity">The greatest UIDVALIDITY that the source store has used for any user.</param>
 /// <param name="Scripts">The user's Sieve scripts, or null if there are none.</param>
 /// <param name="Answered">The senders who got a vacation reply (format: docs/store-layout.md); empty if there are none.</param>
-/// <param name="Run">Differs after each start of the store, before which its disk may have been put back. Null from an older store.</param>
+/// <param name="Run">Differs after each start of the store, before which its disk may have been put back. Null for pushed mail.</param>
 /// <param name="ActivatedMove">The last move that brought the user to the store, or null.</param>
 public sealed record ExportHead(
     string User, string Store, string? Hold, uint LastUidValidity, IReadOnlyList<ExportedName> Names, IReadOnlyList<string> Subscriptions,

@@ -19,7 +19,7 @@ public sealed record PushedName(ulong Mailbox, uint UidValidity)
 public sealed record PushedMessage(
     uint Uid, ulong ModSeq, string Flags, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? InternalDate = null)
 {
-    /// <summary>The <see cref="MailDigest"/>, in a list that was asked for with <c>digests=true</c>. Stores up to commit e2ebe377 send none.</summary>
+    /// <summary>The <see cref="MailDigest"/>, in a list that was asked for with <c>digests=true</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public UInt128? Digest { get; init; }
 }
@@ -27,5 +27,5 @@ public sealed record PushedMessage(
 /// <summary>The answer to <c>GET /moves/room</c>.</summary>
 /// <param name="Octets">The size of the mail of the users whom the store serves.</param>
 /// <param name="FreeOctets">What the store can take before it refuses new mail. Null if the mail is in PostgreSQL.</param>
-/// <param name="OldOctets">The size of the old copies. Null from a store up to commit e2ebe377.</param>
-public sealed record StoreTotals(long Users, long Octets, long? FreeOctets, long? OldOctets = null);
+/// <param name="OldOctets">The size of the old copies.</param>
+public sealed record StoreTotals(long Users, long Octets, long? FreeOctets, long OldOctets);

@@ -1,5 +1,3 @@
-using MailProxy.Runtime;
-
 namespace MailProxy.MoveApi;
 
 /// <summary>The values of <see cref="MoveProblem.Code"/>. They are texts, so that a newer store can send more.</summary>
@@ -31,15 +29,4 @@ public static class RefusalCodes
         409 => Conflict,
         _ => Failed,
     };
-
-    /// <summary>Stores up to commit e2ebe377 send no code.</summary>
-    internal static string OfOlderStore(int status, string detail)
-    {
-        if (status == 503 && OlderPhrases.IsStoreBusy(detail))
-        {
-            return Busy;
-        }
-
-        return OfStatus(status);
-    }
 }

@@ -2,7 +2,7 @@ namespace MailProxy.MoveApi;
 
 /// <summary>Describes a file with mail that a move or a purge has set aside.</summary>
 /// <param name="Store">The store at which the mail was deleted.</param>
-/// <param name="Ends">When the file is deleted. Null unless a store of version 1.1.0 keeps it.</param>
+/// <param name="Ends">Only in the descriptions that version 1.1.0 wrote, where it gives the cause.</param>
 public sealed record SetAsideFile(string User, string Store, DateTimeOffset Time, DateTimeOffset? Ends)
 {
     /// <summary>The file's name in its folder.</summary>

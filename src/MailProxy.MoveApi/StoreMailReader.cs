@@ -1,11 +1,10 @@
-using System.Net;
 using System.Runtime.CompilerServices;
 
 namespace MailProxy.MoveApi;
 
 /// <summary>
-/// Reads a user's live mail or old copy by the export routes, in short requests, at a store of any version. Each method
-/// throws <see cref="StoreMoveException"/>.
+/// Reads a user's live mail or old copy by the export routes, in short requests.
+/// Each method throws <see cref="StoreMoveException"/>.
 /// </summary>
 public sealed class StoreMailReader(StoreMoveClient client, string user)
 {
@@ -21,10 +20,7 @@ public sealed class StoreMailReader(StoreMoveClient client, string user)
         List<LiveFolder> folders = [];
         foreach (var name in head.Names.Where(name => name.Mailbox != 0))
         {
-            // Stores up to commit e2ebe377 have no route for digests.
-            var digests = await UnlessGoneAsync(AskForDigestsAsync(name.Mailbox, stop))
-                ?? await UnlessGoneAsync(DigestHereAsync(name.Mailbox, stop));
-            if (digests is not null)
+            if (await UnlessGoneAsync(AskForDigestsAsync(name.Mailbox, stop)) is { } digests)
             {
                 folders.Add(new(name.Name, name.UidValidity, name.UidNext, digests));
             }
@@ -47,42 +43,13 @@ public sealed class StoreMailReader(StoreMoveClient client, string user)
         return size;
     }
 
-    /// <param name="head">Names the folders and has the scripts.</param>
-    /// <param name="isWanted">Gets a folder's name and a UID.</param>
-    public async IAsyncEnumerable<MailItem> ReadAsync(
-        ExportHead head, Func<string, uint, bool> isWanted, [EnumeratorCancellation] CancellationToken stop)
-    {
-        foreach (var name in head.Names.Where(name => name.Mailbox != 0))
-        {
-            yield return new MailboxItem(user, name.Name, (SpecialUse)name.SpecialUse, name.UidValidity, name.UidNext);
-            await foreach (var message in ListAsync(name.Mailbox, stop).Where(message => isWanted(name.Name, message.Uid)))
-            {
-                if (await client.ContentAsync(user, name.Mailbox, message.Uid, stop) is not { } content)
-                {
-                    yield return new DamagedItem(user, name.Name, message.Uid, "It cannot be read.");
-                    continue;
-                }
-
-                yield return new MessageItem(message.Uid, (MessageFlags)message.Flags, message.Keywords, message.InternalDate)
-                {
-                    Content = new MemoryStream(content),
-                };
-            }
-        }
-
-        if (head.Scripts is { Texts.IsEmpty: false } scripts)
-        {
-            yield return new ScriptsItem(user, scripts);
-        }
-    }
-
     private static async Task<Dictionary<uint, UInt128>?> UnlessGoneAsync(Task<Dictionary<uint, UInt128>> reading)
     {
         try
         {
             return await reading;
         }
-        catch (StoreMoveException refusal) when (refusal.Status == HttpStatusCode.NotFound)
+        catch (StoreMoveException refusal) when (refusal.Code == RefusalCodes.Gone)
         {
             return null;
         }
@@ -118,18 +85,6 @@ public sealed class StoreMailReader(StoreMoveClient client, string user)
 
             after = Advance(after, page.Messages.Keys);
         }
-    }
-
-    private async Task<Dictionary<uint, UInt128>> DigestHereAsync(ulong mailbox, CancellationToken stop)
-    {
-        Dictionary<uint, UInt128> digests = [];
-        await foreach (var message in ListAsync(mailbox, stop))
-        {
-            var content = await client.ContentAsync(user, mailbox, message.Uid, stop);
-            digests[message.Uid] = content is null ? 0 : MailDigest.Of(content);
-        }
-
-        return digests;
     }
 
     private async IAsyncEnumerable<ListedMessage> ListAsync(ulong mailbox, [EnumeratorCancellation] CancellationToken stop)

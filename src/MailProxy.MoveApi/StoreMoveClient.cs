@@ -87,10 +87,6 @@ public sealed class StoreMoveClient(HttpClient http)
     public Task<DeletionResult> PurgeLeftBehindAsync(string user, DeletionRequest request, CancellationToken stop) =>
         SendAsync<DeletionResult>(HttpMethod.Post, Path(user, "/left-behind"), request, stop);
 
-    /// <summary>The same without proof, so all is set aside. Stores up to commit e2ebe377 just delete it.</summary>
-    public Task<UserMoveState> PurgeLeftBehindAsync(string user, string move, CancellationToken cancellationToken) =>
-        SendAsync<UserMoveState>(HttpMethod.Delete, Path(user, "/left-behind", move), null, cancellationToken);
-
     /// <summary>Lists a page of the users whom the store serves.</summary>
     /// <param name="after">The last name of the previous page, or an empty string for the first page.</param>
     public Task<StoreUserPage> ListUsersAsync(string after, int limit, bool withSizes, CancellationToken cancellationToken, string since = "") =>
@@ -123,24 +119,11 @@ public sealed class StoreMoveClient(HttpClient http)
     public Task<PushedMailbox> ListPushedAsync(string user, string move, ulong mailbox, uint uidValidity, CancellationToken cancellationToken) =>
         SendAsync<PushedMailbox>(HttpMethod.Get, PushPath(user, move, mailbox, uidValidity), null, cancellationToken);
 
-    /// <summary>The same for several mailboxes. A store up to version 1.1.0 is asked for one after the other.</summary>
+    /// <summary>The same for several mailboxes.</summary>
     public async Task<PushedMailbox[]> ListPushedAsync(string user, string move, IReadOnlyList<PushedName> names, CancellationToken stop)
     {
-        try
-        {
-            var all = await SendAsync<PushedMailbox[]>(HttpMethod.Post, Path(user, "/lists", move), names.ToArray(), stop);
-            return all.Length == names.Count ? all : throw Failed(new InvalidDataException("it listed other mailboxes than were asked for"));
-        }
-        catch (StoreMoveException refusal) when (refusal.Status == HttpStatusCode.NotFound)
-        {
-            List<PushedMailbox> each = [];
-            foreach (var name in names)
-            {
-                each.Add(await ListPushedAsync(user, move, name.Mailbox, name.UidValidity, stop));
-            }
-
-            return [.. each];
-        }
+        var all = await SendAsync<PushedMailbox[]>(HttpMethod.Post, Path(user, "/lists", move), names.ToArray(), stop);
+        return all.Length == names.Count ? all : throw Failed(new InvalidDataException("it listed other mailboxes than were asked for"));
     }
 
     /// <summary>The same with each message's digest, for which the store reads the whole mailbox.</summary>
@@ -160,22 +143,19 @@ public sealed class StoreMoveClient(HttpClient http)
     public Task<DeletionResult> PrepareAsync(string user, string move, CancellationToken stop) =>
         SendAsync<DeletionResult>(HttpMethod.Post, Path(user, "/prepare", move), null, stop);
 
-    /// <summary>Returns null for a store up to commit e2ebe377.</summary>
-    public Task<KeptCopies?> CopiesAsync(string user, CancellationToken stop) => GetIfKnownAsync<KeptCopies>(Path(user, "/copies"), stop);
+    public Task<KeptCopies> CopiesAsync(string user, CancellationToken stop) =>
+        SendAsync<KeptCopies>(HttpMethod.Get, Path(user, "/copies"), null, stop);
 
-    /// <summary>Returns null for an older store, which lacks this route.</summary>
-    public Task<Holding?> HoldingAsync(string user, CancellationToken stop) => GetIfKnownAsync<Holding>(Path(user, "/holding"), stop);
+    public Task<Holding> HoldingAsync(string user, CancellationToken stop) =>
+        SendAsync<Holding>(HttpMethod.Get, Path(user, "/holding"), null, stop);
 
-    /// <inheritdoc cref="HoldingAsync"/>
-    public Task<HoldingPage?> ListHoldingsAsync(string after, CancellationToken stop) =>
-        GetIfKnownAsync<HoldingPage>($"/moves/holdings?after={Uri.EscapeDataString(after)}", stop);
+    public Task<HoldingPage> ListHoldingsAsync(string after, CancellationToken stop) =>
+        SendAsync<HoldingPage>(HttpMethod.Get, $"/moves/holdings?after={Uri.EscapeDataString(after)}", null, stop);
 
-    /// <inheritdoc cref="CopiesAsync"/>
-    public Task<StoreUserPage?> ListLeftBehindAsync(string after, CancellationToken stop) =>
-        GetIfKnownAsync<StoreUserPage>($"/moves/left-behind?after={Uri.EscapeDataString(after)}", stop);
+    public Task<StoreUserPage> ListLeftBehindAsync(string after, CancellationToken stop) =>
+        SendAsync<StoreUserPage>(HttpMethod.Get, $"/moves/left-behind?after={Uri.EscapeDataString(after)}", null, stop);
 
-    /// <inheritdoc cref="CopiesAsync"/>
-    public Task<SetAsideFile[]?> ListSetAsideAsync(CancellationToken stop) => GetIfKnownAsync<SetAsideFile[]>(SetAside, stop);
+    public Task<SetAsideFile[]> ListSetAsideAsync(CancellationToken stop) => SendAsync<SetAsideFile[]>(HttpMethod.Get, SetAside, null, stop);
 
     public IAsyncEnumerable<MailItem> ReadSetAsideAsync(string name, CancellationToken stop) =>
         ReadItemsAsync($"{SetAside}/{Uri.EscapeDataString(name)}", stop);
@@ -193,14 +173,6 @@ public sealed class StoreMoveClient(HttpClient http)
         }
 
         var refusal = await AwaitAsync(ReadRefusalAsync(response, stop), stop);
-        if (refusal is { Code: null, Status: HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed })
-        {
-            throw new StoreMoveException(
-                response.StatusCode,
-                "This store is an older version, which cannot delete set-aside files on request. "
-                + "Upgrade it, or delete the file and its .json on the store's machine.");
-        }
-
         return refusal.Code == RefusalCodes.Gone ? false : throw refusal;
     }
 
@@ -212,36 +184,6 @@ public sealed class StoreMoveClient(HttpClient http)
 
     internal Task<ListedPage> ListMessagesAsync(string user, ulong mailbox, uint after, CancellationToken stop) =>
         SendAsync<ListedPage>(HttpMethod.Get, Path(user, $"/export/{mailbox}?after={after}"), null, stop);
-
-    /// <summary>Returns null if the message is gone or damaged.</summary>
-    internal async Task<byte[]?> ContentAsync(string user, ulong mailbox, uint uid, CancellationToken stop)
-    {
-        using var response = await AwaitAsync(http.GetAsync(Path(user, $"/export/{mailbox}/{uid}"), stop), stop);
-        if (response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.UnprocessableEntity)
-        {
-            return null;
-        }
-
-        if (!response.IsSuccessStatusCode)
-        {
-            throw await AwaitAsync(ReadRefusalAsync(response, stop), stop);
-        }
-
-        return await response.Content.ReadAsByteArrayAsync(stop);
-    }
-
-    private async Task<T?> GetIfKnownAsync<T>(string path, CancellationToken stop)
-        where T : class
-    {
-        try
-        {
-            return await SendAsync<T>(HttpMethod.Get, path, null, stop);
-        }
-        catch (StoreMoveException refusal) when (refusal.Status == HttpStatusCode.NotFound)
-        {
-            return null;
-        }
-    }
 
     private async IAsyncEnumerable<MailItem> ReadItemsAsync(string path, [EnumeratorCancellation] CancellationToken stop)
     {
@@ -309,14 +251,13 @@ public sealed class StoreMoveClient(HttpClient http)
         if (response.Content.Headers.ContentType?.MediaType == "application/problem+json"
             && await response.Content.ReadFromJsonAsync(MoveJson.Default.MoveProblem, cancellationToken) is { Detail.Length: > 0 } problem)
         {
-            var code = problem.Code ?? RefusalCodes.OfOlderStore((int)response.StatusCode, problem.Detail);
-            return new(response.StatusCode, problem.Detail) { Code = code };
+            return new(response.StatusCode, problem.Detail) { Code = problem.Code };
         }
 
         var text = (int)response.StatusCode switch
         {
             403 => "The store does not trust our certificate: name it in the store's Access:TrustedClients.",
-            404 => "The store has no move API: it is an older version, or another kind of store.",
+            404 or 405 => "The store has no move API for this request: it is an older version, or another kind of store. If it is older, upgrade it first.",
             var status => $"The store answered {status}.",
         };
         return new(response.StatusCode, text);
@@ -326,8 +267,8 @@ public sealed class StoreMoveClient(HttpClient http)
 /// <summary>A refusal as <c>application/problem+json</c> (RFC 9457).</summary>
 /// <param name="Title">The refusal in a few words.</param>
 /// <param name="Detail">A sentence that says what to do.</param>
-/// <param name="Code">One of <see cref="RefusalCodes"/>. Null from an older store.</param>
-public sealed record MoveProblem(int Status, string Title, string Detail, string? Code = null);
+/// <param name="Code">One of <see cref="RefusalCodes"/>.</param>
+public sealed record MoveProblem(int Status, string Title, string Detail, string Code);
 
 /// <summary>The answer to <c>PUT</c> and <c>DELETE /moves/newcomers</c>.</summary>
 /// <param name="Store">The id of the store that answers.</param>
@@ -378,7 +319,7 @@ public sealed record NewcomersRequest(string Move, int LeaseSeconds);
 /// <param name="MaxPulls">The maximum number of users whose mail this store copies at the same time.</param>
 public sealed record StoreUserPage(string Store, IReadOnlyList<StoreUser> Users, bool IsLast, int MaxPulls)
 {
-    /// <summary>With this value of the first page as "since", a later request gets only the users who are new. Null from an older store.</summary>
+    /// <summary>With this value of the first page as "since", a later request gets only the users who are new. Null in the list of old copies.</summary>
     public string? Mark { get; init; }
 }
 

@@ -23,11 +23,11 @@ public sealed record UserMoveState(
     StagedMail? Staged,
     string? ActivatedMove)
 {
-    /// <summary>True if the user's mailboxes have no message and no script, so that a move may replace them. Older stores never say so.</summary>
+    /// <summary>True if the user's mailboxes have no message and no script, so that a move may replace them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasOnlyEmptyMailboxes { get; init; }
 
-    /// <summary>The user's quota here. 0 if there is none, and at older stores.</summary>
+    /// <summary>The user's quota here. 0 if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long QuotaOctets { get; init; }
 

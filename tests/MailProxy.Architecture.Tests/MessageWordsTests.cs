@@ -12,7 +12,6 @@ public sealed partial class MessageWordsTests
     // The files that turn words into a code, and whose words they read.
     private static readonly Dictionary<string, string> Edges = new()
     {
-        ["src/MailProxy.Runtime/OlderPhrases.cs"] = "nodes up to commit e2ebe377",
         ["src/MailProxy.Routing/Consul/ConsulFaults.cs"] = "Consul",
         ["src/MailProxy.Store/Engine/Database/LibRocksDb.cs"] = "RocksDB",
         ["src/MailProxy.Proxy/Replies/ReplyRow.cs"] = "mail stores, by the rows of ReplyTable",

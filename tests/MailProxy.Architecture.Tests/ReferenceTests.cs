@@ -39,8 +39,7 @@ public sealed class ReferenceTests
     // A new package needs a paragraph in docs/develop/decisions.md.
     private static readonly Dictionary<string, string[]> AllowedPackages = new()
     {
-        ["MailProxy.Protocols"] = ["Microsoft.CodeAnalysis.PublicApiAnalyzers"],
-        ["MailProxy.Transport"] = ["Microsoft.CodeAnalysis.PublicApiAnalyzers", "BouncyCastle.Cryptography"],
+        ["MailProxy.Transport"] = ["BouncyCastle.Cryptography"],
         ["MailProxy.Directory"] =
             ["System.DirectoryServices.Protocols", "Npgsql", "Microsoft.Data.Sqlite", "BitFaster.Caching", "Konscious.Security.Cryptography.Argon2",
                 "StackExchange.Redis", "MySqlConnector", "Microsoft.IdentityModel.JsonWebTokens"],

@@ -7,16 +7,13 @@ namespace MailProxy.ForeignStores.Tests;
 
 public sealed class BusyStoreTests
 {
-    private const string OlderText = "4 users are being pulled already (Moves:MaxPulls): try again later.";
+    private const string BusyText = "4 users are being pulled already (Moves:MaxPulls): try again later.";
 
     [Theory]
     [InlineData(503, "busy", "Other words.", true)]
-    [InlineData(503, null, OlderText, true)]
-    [InlineData(503, "failed", OlderText, false)]
-    [InlineData(503, "of-a-newer-store", OlderText, false)]
-    [InlineData(503, null, "The store is stopping.", false)]
-    [InlineData(409, null, OlderText, false)]
-    public async Task A_drain_waits_by_the_code_and_reads_the_words_only_without_one(int status, string? code, string text, bool waits)
+    [InlineData(503, "failed", BusyText, false)]
+    [InlineData(503, "of-a-newer-store", BusyText, false)]
+    public async Task A_drain_waits_by_the_code_and_not_by_the_words(int status, string code, string text, bool waits)
     {
         await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
         var target = (MemoryReferenceStore)rig.New;
@@ -32,7 +29,7 @@ public sealed class BusyStoreTests
     }
 
     [Fact]
-    public async Task The_real_store_sends_the_code_and_the_words_that_older_commands_need()
+    public async Task The_real_store_sends_the_code()
     {
         var stop = TestContext.Current.CancellationToken;
         using var silent = new TcpListener(IPAddress.Loopback, 0);
@@ -48,7 +45,7 @@ public sealed class BusyStoreTests
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
         Assert.Equal(
-            $$"""{"status":503,"title":"Temporary failure","detail":"{{OlderText}}","code":"busy"}""",
+            $$"""{"status":503,"title":"Temporary failure","detail":"{{BusyText}}","code":"busy"}""",
             await answer.Content.ReadAsStringAsync(stop));
     }
 }

@@ -1,9 +1,11 @@
+using MailProxy.Moves;
+using MailProxy.Operations.Moving;
 using MailProxy.Operations.OldCopies;
 using static MailProxy.ForeignStores.Tests.MoveRig;
 
 namespace MailProxy.ForeignStores.Tests;
 
-/// <summary>Commands that delete a copy at a reference store, also at one without a gate.</summary>
+/// <summary>Commands that delete a copy at a reference store.</summary>
 public sealed class ReferenceOldCopyTests
 {
     private const string Merge = $"mailproxy user merge {Alice} --from old --all";
@@ -11,13 +13,11 @@ public sealed class ReferenceOldCopyTests
     private static readonly PurgeUserRequest Purge = new() { User = Alice, From = "old" };
 
     [Theory]
-    [InlineData(Kind.Reference, false)]
-    [InlineData(Kind.Reference, true)]
-    [InlineData(Kind.Mdbox, false)]
-    public async Task The_last_copy_is_neither_purged_nor_replaced_until_it_is_merged(Kind to, bool isOlder)
+    [InlineData(Kind.Reference)]
+    [InlineData(Kind.Mdbox)]
+    public async Task The_last_copy_is_neither_purged_nor_replaced_until_it_is_merged(Kind to)
     {
         await using var rig = await StartAsync(Kind.Reference, to);
-        Reference(rig.Old).IsOlder = isOlder;
         var empty = rig.New.Snapshot();
         await rig.DoAsync(Move);
         rig.New.PutBack(empty);
@@ -34,21 +34,18 @@ public sealed class ReferenceOldCopyTests
     }
 
     [Theory]
-    [InlineData(false, false)]
-    [InlineData(false, true)]
-    [InlineData(true, false)]
-    [InlineData(true, true)]
-    public async Task What_the_user_has_deleted_is_set_aside_and_can_be_restored(bool areOlder, bool movesBack)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task What_the_user_has_deleted_is_set_aside_and_can_be_restored(bool movesBack)
     {
         await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
-        Reference(rig.Old).IsOlder = Reference(rig.New).IsOlder = areOlder;
         await rig.DoAsync(Move);
         rig.New.Expunge(Alice, 1);
 
         var output = await rig.DoAsync(movesBack ? Move with { Store = "old" } : Purge);
 
         Assert.Contains("are set aside in", output);
-        Assert.Equal(areOlder, output.Contains("until you decide", StringComparison.Ordinal));
+        Assert.DoesNotContain("until you decide", output);
         await rig.DoAsync(new RestoreSetAsideRequest { User = Alice });
         Assert.Equal("b a", (movesBack ? rig.Old : rig.New).Bodies(Alice));
     }
@@ -121,13 +118,10 @@ public sealed class ReferenceOldCopyTests
         Assert.Equal("a b", rig.Old.Bodies(Alice));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task An_undo_without_proof_leaves_the_staged_copy(bool isTargetOlder)
+    [Fact]
+    public async Task An_undo_without_proof_leaves_the_staged_copy()
     {
         await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
-        Reference(rig.New).IsOlder = isTargetOlder;
         rig.Network.Before("old PUT hold", () => rig.Old.IsDown = true);
 
         await rig.FailAsync(Move);
@@ -135,7 +129,41 @@ public sealed class ReferenceOldCopyTests
         Assert.True(Reference(rig.New).Gate.Describe(Alice).HasStagedMail);
         rig.Old.IsDown = false;
         await rig.ResumeAsync(abort: true);
-        Assert.Equal(("old", isTargetOlder), (await rig.WhereAsync(), Reference(rig.New).Gate.Describe(Alice).HasStagedMail));
+        Assert.Equal(("old", false), (await rig.WhereAsync(), Reference(rig.New).Gate.Describe(Alice).HasStagedMail));
+    }
+
+    [Theory]
+    [InlineData(Kind.Reference)]
+    [InlineData(Kind.Mdbox)]
+    public async Task A_store_without_a_gate_keeps_its_old_copy(Kind to)
+    {
+        await using var rig = await StartAsync(Kind.Reference, to);
+        await rig.DoAsync(Move);
+        rig.New.Expunge(Alice, 1);
+        Reference(rig.Old).HasGate = false;
+
+        Assert.Contains("upgrade it first", await rig.FailAsync(Move with { Store = "old", DryRun = true }));
+        Assert.Contains("upgrade it first", await rig.FailAsync(Move with { Store = "old" }));
+        Assert.Contains("upgrade it first", await rig.FailAsync(Purge));
+
+        Assert.Equal(("new", "a b"), (await rig.WhereAsync(), rig.Old.Bodies(Alice)));
+    }
+
+    [Theory]
+    [InlineData("old POST pull")]
+    [InlineData("old POST activate")]
+    public async Task A_resumed_move_replaces_no_old_copy_at_a_store_without_a_gate(string request)
+    {
+        await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
+        await rig.DoAsync(Move);
+        rig.New.Expunge(Alice, 1);
+        await rig.InterruptAsync(Move with { Store = "old" }, request);
+        Reference(rig.Old).HasGate = false;
+        rig.Clock.Skips = new MoveTimes().Retry;
+
+        Assert.Contains("upgrade it first", await rig.FailAsync(new MoveUserRequest { User = Alice, Resume = true }));
+
+        Assert.Equal("a b", rig.Old.Bodies(Alice));
     }
 
     private static MemoryReferenceStore Reference(MemoryStore store) => (MemoryReferenceStore)store;

@@ -43,5 +43,5 @@ public sealed class ClusterFindingsTests
         Assert.Equal(isProblem ? ["job_failed"] : [], findings.Select(finding => finding.Kind));
     }
 
-    private static NodeFindings Node(int index) => new($"proxy-{index}", false, 1, [], [], 0);
+    private static NodeFindings Node(int index) => new($"proxy-{index}", false, 1, [], [], 0) { Settings = NodeSettings.None };
 }

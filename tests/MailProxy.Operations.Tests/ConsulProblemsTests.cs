@@ -58,9 +58,6 @@ public sealed class ConsulProblemsTests : IAsyncLifetime
 
         Assert.Equal((Severity.Critical, "store-1 takes no mail"), (problem.Severity, problem.What));
         Assert.StartsWith("The store's database failed", problem.Detail, StringComparison.Ordinal);
-
-        // By these words, a proxy up to commit e2ebe377 comes to the same result.
-        Assert.Contains("nothing can be changed", problem.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

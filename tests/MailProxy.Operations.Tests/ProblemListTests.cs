@@ -118,7 +118,7 @@ public sealed class ProblemListTests
 
     internal static NodeAnswer<NodeFindings> Proxy(string name, Finding[]? findings, params SenderLine[] senders) => new(
         new(name, null, null, 0, null),
-        findings is null ? null : new(name, IsLooking: false, Stores: 2, findings, senders, AlarmRecipients: 100),
+        findings is null ? null : new(name, IsLooking: false, Stores: 2, findings, senders, AlarmRecipients: 100) { Settings = NodeSettings.None },
         findings is null ? "no answer" : null);
 
     internal static StatusAnswer StatusOf(

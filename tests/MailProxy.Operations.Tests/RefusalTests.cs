@@ -5,7 +5,7 @@ using MailProxy.Proxy.Login.Authenticate;
 
 namespace MailProxy.Operations.Tests;
 
-/// <summary>Tests why a login is said to be refused. A row without a code is the answer of an older proxy.</summary>
+/// <summary>Tests why a login is said to be refused.</summary>
 public sealed class RefusalTests
 {
     private static readonly DateTimeOffset Now = new(2027, 3, 1, 3, 0, 0, TimeSpan.Zero);
@@ -15,12 +15,8 @@ public sealed class RefusalTests
     [InlineData("bad_credentials", "not_allowed", "other words", nameof(WhyCause.Refused))]
     [InlineData("bad_credentials", "other", "not allowed", nameof(WhyCause.WrongPassword))]
     [InlineData("bad_credentials", "of_a_newer_version", "not allowed", nameof(WhyCause.WrongPassword))]
-    [InlineData("bad_credentials", null, "not allowed: from there", nameof(WhyCause.Refused))]
-    [InlineData("bad_credentials", null, "wrong password", nameof(WhyCause.WrongPassword))]
     [InlineData("store_tls_failed", "store_certificate", "other words", nameof(WhyCause.StoreCertificate))]
     [InlineData("store_tls_failed", "other", "certificates.example.org: STARTTLS: NO", nameof(WhyCause.StoreDown))]
-    [InlineData("store_tls_failed", null, "TLS failed: its certificate has expired", nameof(WhyCause.StoreCertificate))]
-    [InlineData("store_tls_failed", null, "STARTTLS: NO", nameof(WhyCause.StoreDown))]
     [InlineData("credentials_expired", "other", "", nameof(WhyCause.Expired))]
     [InlineData("throttled", "other", "", nameof(WhyCause.WrongPassword))]
     [InlineData("too_many_sessions", "other", "", nameof(WhyCause.Refused))]
@@ -34,7 +30,7 @@ public sealed class RefusalTests
     [InlineData("directory_unavailable", "other", "", nameof(WhyCause.DirectoryAway))]
     [InlineData("user_held", "other", "", nameof(WhyCause.Held))]
     [InlineData("no_route", "other", "", nameof(WhyCause.NoRoute))]
-    public void A_refusal_has_its_cause(string reason, string? code, string detail, string cause)
+    public void A_refusal_has_its_cause(string reason, string code, string detail, string cause)
     {
         var login = new AdminRefused(Now, Now, 1, "imap", "192.0.2.1:5", "alice", reason, detail, null, "s") { Code = code };
         Assert.Contains(reason, Enum.GetValues<ProxyFailure>().Select(failure => FailureTable.Of(failure).Metric));
@@ -52,9 +48,7 @@ public sealed class RefusalTests
     [Theory]
     [InlineData("address_blocked", "other words", " --client 192.0.2.1")]
     [InlineData("other", "too many wrong passwords from this address", "")]
-    [InlineData(null, "too many wrong passwords from this address", " --client 192.0.2.1")]
-    [InlineData(null, "too many wrong passwords for this user from this address", "")]
-    public void The_command_names_the_address_if_that_is_blocked(string? code, string reason, string option)
+    public void The_command_names_the_address_if_that_is_blocked(string code, string reason, string option)
     {
         var diagnosis = Diagnose(Alice with { HeldBack = [new("alice", "192.0.2.1", Now, Now, 0, reason) { Code = code }] });
         Assert.Equal($"To let the user in: mailproxy user unblock alice{option}", diagnosis.Advice);
@@ -63,9 +57,7 @@ public sealed class RefusalTests
     [Theory]
     [InlineData("store_certificate", "other words", nameof(WhyCause.StoreCertificate))]
     [InlineData("other", "certificates.example.org is unknown", nameof(WhyCause.StoreDown))]
-    [InlineData(null, "TLS failed: its certificate has expired", nameof(WhyCause.StoreCertificate))]
-    [InlineData(null, "Connection refused", nameof(WhyCause.StoreDown))]
-    public void A_failed_probe_has_its_cause(string? code, string problem, string cause) =>
+    public void A_failed_probe_has_its_cause(string code, string problem, string cause) =>
         Assert.Equal(cause, Diagnose(Alice with { Store = [new("store:993", problem, null, false) { Code = code }] }).Cause.ToString());
 
     [Theory]

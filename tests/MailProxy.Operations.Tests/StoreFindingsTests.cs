@@ -40,19 +40,7 @@ public sealed class StoreFindingsTests
     }
 
     [Theory]
-    [InlineData("The disk is full: nothing can be changed until there is room.", "store_full")]
-    [InlineData("The disk is nearly full: new mail is refused.", "store_full")]
-    [InlineData("The store's database failed; nothing more is written until the store is restarted on a healthy disk.", "store_defers_mail")]
-    [InlineData("PostgreSQL's synchronous standby has not confirmed the last change: nothing can be changed until it has.", "store_defers_mail")]
-    [InlineData("New connections are closed, because this process may open only 1024 files", "store_fails_logins store_defers_mail")]
-    [InlineData("The other node has mail that this one lacks: an operator must choose.", "standby_behind")]
-    [InlineData("Tls:Certificate (store-1) ends in 3 days", "store_certificate")]
-    [InlineData("Tls:Certificate (store-1) expired at 2020-01-01", "store_certificate")]
-    [InlineData("Mail is set aside: run mailproxy store repair. | No standby has all mail.", "store_warns standby_behind")]
-    public void An_older_store_is_understood_by_its_words(string output, string kinds) =>
-        Assert.Equal(kinds, Kinds(StoreWith([Warning(output)])));
-
-    [Theory]
+    [InlineData("The disk is full.")]
     [InlineData("")]
     [InlineData("The disk is full. [codes: of_a_newer_version]")]
     [InlineData("text [codes: ]")]
@@ -63,7 +51,7 @@ public sealed class StoreFindingsTests
         Assert.Equal("store_warns", Kinds(StoreWith([Warning(output)])));
 
     [Fact]
-    public void Older_proxies_find_the_texts_first_and_operators_see_no_codes()
+    public void The_texts_come_first_and_operators_see_no_codes()
     {
         var output = CheckOutput.Write([new(StoreWarningCode.DiskFull, "One."), new(StoreWarningCode.NoStandby, "Two.")])!;
         var store = StoreWith([Warning(output)]);

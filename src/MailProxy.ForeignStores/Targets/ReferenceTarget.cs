@@ -57,6 +57,7 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
 
     public async Task<IReadOnlyList<MoveNote>> ForetellAsync(FolderPlan plan, Scripts? scripts, CancellationToken stop)
     {
+        await stores.RequireGateAsync(of, stop);
         if (scripts is not null && !StoreLimits.CanKeep(scripts.ToTexts()))
         {
             throw new MoveException($"{of.User} has more or larger Sieve scripts than {of.To} can keep (docs/store-sieve.md). Delete some first.")

@@ -2,7 +2,7 @@ namespace MailProxy.Http.Admin;
 
 /// <summary>
 /// The codes beside the texts of <see cref="AdminUser"/>. They are strings, so that a command can read the answer of a
-/// proxy that knows more codes. Proxies up to commit e2ebe377 send none.
+/// proxy that knows more codes.
 /// </summary>
 public static class AdminCodes
 {

@@ -3,8 +3,8 @@ namespace MailProxy.Http.Admin;
 /// <summary>The answer to <c>GET /v1/logins</c>: the logins of the last hour. Minutes without a login are left out.</summary>
 public sealed record AdminLogins(string Node, IReadOnlyList<AdminLoginMinute> Minutes)
 {
-    /// <summary>The addresses from which most of the remembered wrong passwords came. Older versions of MailProxy don't send this list.</summary>
-    public IReadOnlyList<AdminGuesser> Clients { get; init => field = value ?? []; } = [];
+    /// <summary>The addresses from which most of the remembered wrong passwords came.</summary>
+    public IReadOnlyList<AdminGuesser> Clients { get; init; } = [];
 }
 
 /// <param name="Names">The number of different user names.</param>

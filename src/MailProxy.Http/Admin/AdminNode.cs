@@ -15,16 +15,14 @@ public sealed record AdminNode(
     IReadOnlyDictionary<string, int> ByStore, double? SecondsLeft)
 {
     /// <summary>
-    /// Number of sessions at each server, for stores that have several servers. Each key has the form <c>STORE SERVER</c>. Older versions of MailProxy don't
-    /// send this list.
+    /// Number of sessions at each server, for stores that have several servers. Each key has the form <c>STORE SERVER</c>.
     /// </summary>
-    public IReadOnlyDictionary<string, int> ByServer { get; init => field = value ?? new Dictionary<string, int>(); } = new Dictionary<string, int>();
+    public IReadOnlyDictionary<string, int> ByServer { get; init; } = new Dictionary<string, int>();
 
     /// <summary>
-    /// The store addresses that this node avoids, because the node's own connections to these addresses failed. Older versions of MailProxy don't send this
-    /// list.
+    /// The store addresses that this node avoids, because the node's own connections to these addresses failed.
     /// </summary>
-    public IReadOnlyList<AdminDownAddress> Down { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<AdminDownAddress> Down { get; init; } = [];
 }
 
 /// <summary>A store address that a node avoids, because connections to this address failed.</summary>

@@ -8,6 +8,6 @@ namespace MailProxy.Http.Admin;
 public sealed record AdminReload(string Node, IReadOnlyList<string> Applied, IReadOnlyList<string> NeedRestart, IReadOnlyList<string> Errors,
     IReadOnlyList<string> Problems)
 {
-    /// <summary>Settings that are probably a mistake. Older versions of MailProxy don't send this list.</summary>
-    public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
+    /// <summary>Settings that are probably a mistake.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 }

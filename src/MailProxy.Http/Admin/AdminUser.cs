@@ -14,16 +14,16 @@ public sealed record AdminUser(
     string Node, string Name, AdminAccount Account, IReadOnlyList<AdminHeldBack> HeldBack, JsonElement? Route, IReadOnlyList<AdminStoreAddress> Store,
     int Sessions, IReadOnlyList<AdminRefused> Refused)
 {
-    /// <summary>The user's open sessions at this node, at most 50. Older versions of MailProxy don't send this list.</summary>
-    public IReadOnlyList<AdminLogin> Open { get; init => field = value ?? []; } = [];
+    /// <summary>The user's open sessions at this node, at most 50.</summary>
+    public IReadOnlyList<AdminLogin> Open { get; init; } = [];
 
     /// <summary>The user's latest successful logins at this node, one for each address and protocol. Their clients have no port.</summary>
-    public IReadOnlyList<AdminLogin> Last { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<AdminLogin> Last { get; init; } = [];
 
     /// <summary>Who has locked the user, and when. Null if the user is not locked.</summary>
     public string? Locked { get; init; }
 
-    /// <summary>The name of that lock: the user's, or <c>@domain</c>. Null if there is none, and from older proxies.</summary>
+    /// <summary>The name of that lock: the user's, or <c>@domain</c>. Null if there is none.</summary>
     public string? LockName { get; init; }
 }
 

@@ -145,17 +145,10 @@ internal sealed class PinLedger(RetryingConsul consul)
     // Proxies keep their pins for a while if all disappear at once, unless they are told that this is meant.
     private async Task AnnounceIfLastAsync(HashSet<string> keys, CancellationToken stop)
     {
-        try
+        if (keys.IsSupersetOf((await consul.RunAsync(() => consul.Client.Kv.KeysAsync(consul.Keys.Pins, default, stop), stop)).Value))
         {
-            if (keys.IsSupersetOf((await consul.RunAsync(() => consul.Client.Kv.KeysAsync(consul.Keys.Pins, default, stop), stop)).Value))
-            {
-                var now = System.Text.Encoding.ASCII.GetBytes(consul.Time.GetUtcNow().ToString("u", System.Globalization.CultureInfo.InvariantCulture));
-                await consul.RunAsync(() => consul.Client.Kv.PutAsync(consul.Keys.Unpinned, now, stop), stop);
-            }
-        }
-        catch (MoveException refusal) when (refusal.InnerException is ConsulException { Fault: ConsulFault.Denied })
-        {
-            // A token from before this key existed still removes pins.
+            var now = System.Text.Encoding.ASCII.GetBytes(consul.Time.GetUtcNow().ToString("u", System.Globalization.CultureInfo.InvariantCulture));
+            await consul.RunAsync(() => consul.Client.Kv.PutAsync(consul.Keys.Unpinned, now, stop), stop);
         }
     }
 

@@ -47,7 +47,7 @@ internal sealed class ServingProxies(RetryingConsul consul)
             if (consul.Time.GetElapsedTime(started) >= patience)
             {
                 throw new MoveException(
-                    $"After {patience.TotalSeconds:0} s these proxies do not report that they use the new routes: {string.Join(", ", behind)}. Look at their /readyz?verbose (older versions do not report it), then repeat the command. {IfSwitchedOff}");
+                    $"After {patience.TotalSeconds:0} s these proxies do not report that they use the new routes: {string.Join(", ", behind)}. Look at their /readyz?verbose, then repeat the command. {IfSwitchedOff}");
             }
 
             await Task.Delay(Look, consul.Time, cancellationToken);

@@ -32,33 +32,11 @@ internal sealed class ReferenceLooks(MoveContext context)
         return answers;
     }
 
-    private static async Task<Holding> AskOlderAsync(StoreMoveClient client, string user, CancellationToken stop)
-    {
-        var state = await client.GetAsync(user, stop);
-        var holding = new Holding(user) { RefersTo = state.To?.Store, Staged = state.Staged is null ? null : new(0, 0) };
-        if (!state.HasMail)
-        {
-            return holding;
-        }
-
-        var reader = new StoreMailReader(client, user);
-        var head = await reader.HeadAsync(stop);
-        var size = await reader.WeighAsync(stop);
-        var inbox = head.Names.FirstOrDefault(name => name.Name == "INBOX");
-        return holding with
-        {
-            Own = new(size.Messages, size.Octets, Scripts: head.Scripts?.Texts.Count ?? 0),
-            Inbox = inbox is null ? null : new(inbox.UidValidity, inbox.UidNext),
-        };
-    }
-
     private async Task<StoreMail> AskReferenceAsync(StoreNode store, string user, CancellationToken stop)
     {
         try
         {
-            var holding = await context.Clients.AskAsync(
-                store, async client => await client.HoldingAsync(user, stop) ?? await AskOlderAsync(client, user, stop));
-            return Of(store.Id, holding);
+            return Of(store.Id, await context.Clients.AskAsync(store, client => client.HoldingAsync(user, stop)));
         }
         catch (MoveException exception)
         {

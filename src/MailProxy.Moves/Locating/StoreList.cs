@@ -3,8 +3,6 @@ namespace MailProxy.Moves.Locating;
 /// <summary>One store's part in the search for everybody: its list of users in <see cref="NameOrder"/>, read page by page.</summary>
 internal sealed class StoreList(MoveContext context, StoreNode store)
 {
-    private const int PageUsers = 1_000;
-
     private readonly Queue<(string User, StoreMail? Mail)> _page = [];
     private HashSet<string>? _names;
     private string? _next = "";
@@ -12,7 +10,7 @@ internal sealed class StoreList(MoveContext context, StoreNode store)
     public StoreNode Store => store;
 
     /// <summary>True if the list tells what the store has. Otherwise the store must be asked about each user that it may have.</summary>
-    public bool TellsMail { get; private set; }
+    public bool TellsMail => StoreKinds.Of(store) == StoreKind.Reference;
 
     /// <summary>False if the store may have users whom it does not list.</summary>
     public bool IsComplete { get; private set; } = true;
@@ -27,7 +25,7 @@ internal sealed class StoreList(MoveContext context, StoreNode store)
         {
             try
             {
-                _next = StoreKinds.Of(store) == StoreKind.Reference ? await ReadPageAsync(after, stop) : await ReadForeignAsync(stop);
+                _next = TellsMail ? await ReadPageAsync(after, stop) : await ReadForeignAsync(stop);
             }
             catch (MoveException exception)
             {
@@ -47,25 +45,13 @@ internal sealed class StoreList(MoveContext context, StoreNode store)
 
     private async Task<string?> ReadPageAsync(string after, CancellationToken stop)
     {
-        if (await context.Clients.AskAsync(store, client => client.ListHoldingsAsync(after, stop)) is { } page)
+        var page = await context.Clients.AskAsync(store, client => client.ListHoldingsAsync(after, stop));
+        foreach (var holding in page.Users)
         {
-            TellsMail = true;
-            foreach (var holding in page.Users)
-            {
-                _page.Enqueue((holding.User, ReferenceLooks.Of(store.Id, holding)));
-            }
-
-            return page.Next;
+            _page.Enqueue((holding.User, ReferenceLooks.Of(store.Id, holding)));
         }
 
-        // An older store lists only the users whom it serves.
-        var served = await context.Clients.AskAsync(store, client => client.ListUsersAsync(after, PageUsers, withSizes: false, stop));
-        foreach (var user in served.Users)
-        {
-            _page.Enqueue((user.User, null));
-        }
-
-        return served.IsLast || served.Users.Count == 0 ? null : served.Users[^1].User;
+        return page.Next;
     }
 
     private async Task<string?> ReadForeignAsync(CancellationToken stop)

@@ -48,7 +48,7 @@ internal sealed record LiveMailbox(string User, StoreNode Store, bool IsHeld)
         return new(User, context.ServerOf(old, oldName ?? User, null), Store) { OldName = oldName };
     }
 
-    /// <summary>Throws if the route has changed. A pin that is set by hand, or by an older version's move, heeds no lock.</summary>
+    /// <summary>Throws if the route has changed. A pin that is set by hand heeds no lock.</summary>
     public async Task RequireRouteAsync(MoveContext context, CancellationToken stop)
     {
         var route = await FreshRoute.ReadAsync(context, User, stop);

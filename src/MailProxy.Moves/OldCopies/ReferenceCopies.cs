@@ -25,7 +25,7 @@ internal sealed class ReferenceCopies(MoveContext context, StoreNode store) : IS
     public async Task<OldCopyFacts?> FindAsync(string user, CancellationToken stop)
     {
         var copies = await Clients.AskAsync(store, client => client.CopiesAsync(user, stop));
-        if (copies?.Old is { } old)
+        if (copies.Old is { } old)
         {
             return new(old.Since, old.Messages, old.Octets);
         }
@@ -45,8 +45,7 @@ internal sealed class ReferenceCopies(MoveContext context, StoreNode store) : IS
         List<string> users = [];
         while (true)
         {
-            var page = await Clients.AskAsync(store, client => client.ListLeftBehindAsync(users.LastOrDefault(""), stop))
-                ?? throw new MoveException($"{store.Id} is an older version, which cannot list old copies. Upgrade it first.");
+            var page = await Clients.AskAsync(store, client => client.ListLeftBehindAsync(users.LastOrDefault(""), stop));
             users.AddRange(page.Users.Select(one => one.User));
             if (page.IsLast || page.Users.Count == 0)
             {
@@ -109,10 +108,10 @@ internal sealed class ReferenceCopies(MoveContext context, StoreNode store) : IS
         var began = context.Time.GetTimestamp();
         while (true)
         {
-            var isBehind = (await Clients.AskAsync(store, client => client.CopiesAsync(user, stop)))?.IsMaildirBehind;
-            if (isBehind != true || context.Time.GetElapsedTime(began) >= MaildirTimeout)
+            var isBehind = (await Clients.AskAsync(store, client => client.CopiesAsync(user, stop))).IsMaildirBehind;
+            if (!isBehind || context.Time.GetElapsedTime(began) >= MaildirTimeout)
             {
-                return isBehind == false;
+                return !isBehind;
             }
 
             await Task.Delay(MaildirPause, context.Time, stop);
@@ -129,27 +128,11 @@ internal sealed class ReferenceCopies(MoveContext context, StoreNode store) : IS
         new ReferenceErase(context, store).RunAsync(user, requireLock, notes, stop);
 
     /// <summary>Reads all that the store has of the user: the live mail or the old copy, and a staged copy.</summary>
-    public async IAsyncEnumerable<MailItem> ReadAsync(string user, [EnumeratorCancellation] CancellationToken stop)
-    {
-        var items = Clients.ReadAsync(store, client => client.ReadMailAsync(user, stop), stop);
-        if (await Clients.AskAsync(store, client => client.CopiesAsync(user, stop)) is null)
-        {
-            var head = await Clients.AskAsync(store, client => new StoreMailReader(client, user).HeadAsync(stop));
-            items = Clients.ReadAsync(store, client => new StoreMailReader(client, user).ReadAsync(head, (_, _) => true, stop), stop);
-            if ((await StateAsync(user, stop)).Staged is not null)
-            {
-                yield return new ProblemItem($"{store.Id} is an older version, which cannot read its staged copy. Upgrade it.");
-            }
-        }
-
-        await foreach (var item in items)
-        {
-            yield return item;
-        }
-    }
+    public IAsyncEnumerable<MailItem> ReadAsync(string user, CancellationToken stop) =>
+        Clients.ReadAsync(store, client => client.ReadMailAsync(user, stop), stop);
 
     public async Task<IReadOnlyList<SetAsideFile>> ListSetAsideAsync(CancellationToken stop) =>
-        await Clients.AskAsync(store, client => client.ListSetAsideAsync(stop)) ?? [];
+        await Clients.AskAsync(store, client => client.ListSetAsideAsync(stop));
 
     public IAsyncEnumerable<MailItem> ReadSetAsideAsync(string name, CancellationToken stop) =>
         Clients.ReadAsync(store, client => client.ReadSetAsideAsync(name, stop), stop);

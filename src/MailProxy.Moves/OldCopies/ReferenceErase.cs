@@ -8,11 +8,7 @@ internal sealed class ReferenceErase(MoveContext context, StoreNode store)
     public async Task<PurgeResult> RunAsync(string user, LockCheck requireLock, TextWriter notes, CancellationToken stop)
     {
         var clients = context.Clients;
-        if (await clients.AskAsync(store, client => client.HoldingAsync(user, stop)) is not { } holding)
-        {
-            throw new MoveException($"{store.Id} is an older version, which cannot erase a user. Upgrade it first.");
-        }
-
+        var holding = await clients.AskAsync(store, client => client.HoldingAsync(user, stop));
         List<SetAsideFile> files = [];
         var state = await clients.AskAsync(store, client => client.GetAsync(user, stop));
         if (state.Staged is { } staged)

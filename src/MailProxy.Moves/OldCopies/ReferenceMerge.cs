@@ -46,11 +46,7 @@ internal sealed class ReferenceMerge(MoveContext context, UserCopies copies, Tex
             return result with { Problems = [$"the mail at {Source.Id} changed meanwhile. Find out who uses it, and repeat the command"] };
         }
 
-        if (await AskAsync(client => client.HoldingAsync(User, stop)) is not null)
-        {
-            await AskAsync(client => client.NoteMergedAsync(User, inbox, stop));
-        }
-
+        await AskAsync(client => client.NoteMergedAsync(User, inbox, stop));
         return result;
     }
 

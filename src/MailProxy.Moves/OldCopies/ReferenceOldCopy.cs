@@ -2,10 +2,7 @@ using MailProxy.Routing;
 
 namespace MailProxy.Moves.OldCopies;
 
-/// <summary>
-/// One user's old copy at a reference store. The store compares it with the live mail, and sets aside what that lacks.
-/// Stores up to commit e2ebe377 delete whatever they are told to, so for them this class does both.
-/// </summary>
+/// <summary>One user's old copy at a reference store. The store compares it with the live mail, and sets aside what that lacks.</summary>
 /// <param name="notes">Gets each file that is set aside.</param>
 internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store, string user, TextWriter notes)
 {
@@ -25,29 +22,12 @@ internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store,
         }
     }
 
-    public async Task<DeletionResult> PurgeAsync(DeletionRequest request, CancellationToken stop)
-    {
-        if (await HasGateAsync(stop))
-        {
-            return await AskGateAsync((client, token) => client.PurgeLeftBehindAsync(user, request, token), stop);
-        }
-
-        var result = await SetAsideHereAsync(request.Live, request.IsDryRun, refusesParted: true, stop);
-        if (!request.IsDryRun)
-        {
-            await clients.AskLongAsync(
-                store, user, RequireLock, (client, token) => client.PurgeLeftBehindAsync(user, request.Move, token), stop);
-        }
-
-        return result;
-    }
+    public Task<DeletionResult> PurgeAsync(DeletionRequest request, CancellationToken stop) =>
+        AskGateAsync((client, token) => client.PurgeLeftBehindAsync(user, request, token), stop);
 
     /// <summary>Does the slow part of replacing the copy in a move back, or refuses. Deletes nothing.</summary>
     public Task PrepareAsync(string move, CancellationToken stop) =>
         AskGateAsync((client, token) => client.PrepareAsync(user, move, token), stop);
-
-    public async Task<bool> HasGateAsync(CancellationToken stop) =>
-        await clients.AskAsync(store, client => client.CopiesAsync(user, stop)) is not null;
 
     private async Task<DeletionResult> AskGateAsync(
         Func<StoreMoveClient, CancellationToken, Task<DeletionResult>> ask, CancellationToken stop)
@@ -68,66 +48,6 @@ internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store,
             throw Parted();
         }
     }
-
-    /// <summary>For a store without a gate: sets aside on this machine what the live mail lacks.</summary>
-    public async Task<DeletionResult> SetAsideHereAsync(LiveMail live, bool isDryRun, bool refusesParted, CancellationToken stop)
-    {
-        var head = await clients.AskAsync(store, client => new StoreMailReader(client, user).HeadAsync(stop));
-        var size = await clients.AskAsync(store, client => new StoreMailReader(client, user).WeighAsync(stop));
-        var copy = await clients.AskAsync(store, client => new StoreMailReader(client, user).DigestAsync(stop));
-        var comparison = new CopyComparison(copy.Folders, live);
-        var missing = FindMissing(copy, comparison, refusesParted);
-        var scripts = comparison.Missing(head.Scripts ?? UserScripts.None);
-        var result = new DeletionResult(size.Messages, size.Octets, missing.Count + scripts.Texts.Count, 0, []);
-        if (isDryRun || result.SetAside == 0)
-        {
-            return result;
-        }
-
-        if (SetAside is null)
-        {
-            throw NeedsUpgrade();
-        }
-
-        IAsyncEnumerable<MailItem> Read(StoreMoveClient client) => new StoreMailReader(client, user)
-            .ReadAsync(head with { Scripts = scripts }, (folder, uid) => missing.Contains((folder, uid)), stop);
-        var file = await SetAside.WriteAsync(user, store.Id, SetAsideCauses.Unexplained, clients.ReadAsync(store, Read, stop), stop);
-        if (file is null || file.Messages != missing.Count)
-        {
-            throw NeedsUpgrade();
-        }
-
-        await ReportAsync([file], notes, SetAside);
-        return result with { Files = [file] };
-    }
-
-    private HashSet<(string Folder, uint Uid)> FindMissing(LiveMail copy, CopyComparison comparison, bool refusesParted)
-    {
-        HashSet<(string Folder, uint Uid)> missing = [];
-        foreach (var folder in copy.Folders)
-        {
-            var absence = comparison.Explain(folder);
-            foreach (var (uid, digest) in folder.Messages.Where(message => !comparison.Has(message.Value)))
-            {
-                if (digest == 0)
-                {
-                    throw NeedsUpgrade();
-                }
-
-                if (absence == Absence.Parted && refusesParted)
-                {
-                    throw Parted();
-                }
-
-                missing.Add((folder.Name, uid));
-            }
-        }
-
-        return missing;
-    }
-
-    private MoveException NeedsUpgrade() =>
-        new($"{store.Id} is an older version, which cannot set aside damaged or missing mail of {user}. Upgrade it first.");
 
     private MoveException Parted() => new(
         $"The old copy of {user} at {store.Id} has mail that the live mailbox lacks, and may never have had. "

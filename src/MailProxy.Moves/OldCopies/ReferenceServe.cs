@@ -22,11 +22,8 @@ internal sealed class ReferenceServe(MoveContext context, StoreNode store, Comma
     // A complete copy is newer than the store's own. In both cases the store's gate sets aside what goes.
     private async Task<UserMoveState> EndStagedAsync(string user, StagedMail staged, LockCheck requireLock, CancellationToken stop)
     {
-        if (!await new ReferenceOldCopy(context.Clients, store, user, report.CopierOutput).HasGateAsync(stop))
-        {
-            throw new MoveException($"{store.Id} is an older version, which would delete mail of {user} without setting it aside. Upgrade it first.");
-        }
-
+        // A store without a gate fails here: see StoreApiMover.RequireGateAsync.
+        await context.Clients.AskAsync(store, client => client.CopiesAsync(user, stop));
         var state = await context.Clients.AskLongAsync(
             store, user, requireLock,
             (client, token) => staged.Hold is { } hold

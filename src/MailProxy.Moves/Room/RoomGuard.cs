@@ -22,7 +22,7 @@ internal sealed class RoomGuard(MoveContext context, Action<string> say)
             }
             catch (MoveException exception) when (StoreKinds.Of(node) == StoreKind.Reference)
             {
-                // An older version has no such request. It still refuses mail when its disk is nearly full.
+                // The store still refuses mail when its disk is nearly full.
                 say($"The free space of {store} is not known: {exception.Message}");
             }
         }

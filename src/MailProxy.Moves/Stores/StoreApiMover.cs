@@ -15,7 +15,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     private static readonly TimeSpan HeldDropLimit = TimeSpan.FromSeconds(10);
 
     private LockCheck? _requireLock;
-    private string? _preparedMove;
+    private bool _hasSeenGate;
 
     /// <summary>The clock by which a copy waits while other commands use all of the new store's <c>Moves:MaxPulls</c>. Null to fail instead.</summary>
     public TimeProvider? WaitsBy { get; init; }
@@ -23,7 +23,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     /// <summary>Reads the mail at an old store that is no reference store.</summary>
     public Func<MoveRecord, CancellationToken, Task<LiveMail>>? ReadSource { get; init; }
 
-    /// <summary>Sets mail aside for a store up to commit e2ebe377. If null, a move that needs this is refused.</summary>
+    /// <summary>Is told of each file that a store sets aside.</summary>
     public LocalSetAside? SetAside { get; init; }
 
     /// <summary>A store remembers a move's id also after the user has left again, and then does not serve that move's copy.</summary>
@@ -61,17 +61,20 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
             return;
         }
 
-        var old = OldCopyAtTarget(move);
-        if (await old.HasGateAsync(stop))
-        {
-            await old.PrepareAsync(move.Id, stop);
-        }
-        else if (_preparedMove != move.Id)
-        {
-            await old.SetAsideHereAsync(await ReadSourceAsync(move, stop), isDryRun: false, refusesParted: true, stop);
-        }
+        await OldCopyAtTarget(move).PrepareAsync(move.Id, stop);
+    }
 
-        _preparedMove = move.Id;
+    /// <summary>
+    /// Refuses a new store of version 1.0.0 or older, which replaces an old copy without setting its mail aside. It lacks this route.
+    /// A resumed move has had no check, so the copy and the activation call this too.
+    /// </summary>
+    public async Task RequireGateAsync(MoveRecord move, CancellationToken stop)
+    {
+        if (!_hasSeenGate)
+        {
+            await AskAsync(move.To, client => client.CopiesAsync(move.User, stop));
+            _hasSeenGate = true;
+        }
     }
 
     public async Task CheckAsync(MoveRecord move, CancellationToken cancellationToken)
@@ -90,11 +93,10 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
                 + $"correct the route: mailproxy locate {ShellWord.Of(move.User)}");
         }
 
-        // An older store would keep the staged copy of a move that is refused later.
-        if (target.HasMail && !await OldCopyAtTarget(move).HasGateAsync(cancellationToken))
-        {
-            await ForetellAsync(move, cancellationToken);
-        }
+        await RequireGateAsync(move, cancellationToken);
+
+        // An old store without a gate could neither prove what it has, nor purge its copy.
+        await AskAsync(move.From, client => client.CopiesAsync(move.User, cancellationToken));
     }
 
     public async Task CopyAsync(MoveRecord move, bool isLast, Action<CopyProgress> progress, CancellationToken cancellationToken)
@@ -181,14 +183,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         }
 
         var hold = HoldOfCopy(target, move);
-        var old = OldCopyAtTarget(move);
-        if (target.HasMail && _preparedMove != move.Id && !await old.HasGateAsync(cancellationToken))
-        {
-            var live = await ReadSourceAsync(move, cancellationToken);
-            await old.SetAsideHereAsync(live, isDryRun: false, refusesParted: false, cancellationToken);
-            _preparedMove = move.Id;
-        }
-
+        await RequireGateAsync(move, cancellationToken);
         var state = await AskLongAsync(move, (client, stop) => client.ActivateAsync(move.User, new(move.Id, hold), stop), cancellationToken);
         await ReferenceOldCopy.ReportAsync(state.SetAside, damaged, SetAside);
     }
@@ -216,6 +211,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     /// <summary>Deletes a copy that an earlier move has left at the new store.</summary>
     public async Task DropOtherCopyAsync(MoveRecord move, CancellationToken cancellationToken)
     {
+        await RequireGateAsync(move, cancellationToken);
         var target = await StateAsync(move.To, move, cancellationToken);
         if (target.Staged is { } staged && staged.Move != move.Id)
         {
@@ -243,11 +239,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
 
     private async Task DropAsync(MoveRecord move, StagedMail staged, CancellationToken stop)
     {
-        if (await AskAsync(move.To, client => client.CopiesAsync(move.User, stop)) is not { } copies)
-        {
-            await DropAtOlderStoreAsync(move, staged, stop);
-            return;
-        }
+        var copies = await AskAsync(move.To, client => client.CopiesAsync(move.User, stop));
 
         // An empty copy can go while the source is down. But a pull that still runs may bring mail at any moment.
         var pull = await AskAsync(move.To, client => client.GetPullAsync(move.User, staged.Move, 0, stop));
@@ -260,35 +252,6 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         var request = new DeletionRequest(staged.Move, source);
         var result = await AskLongAsync(move, (client, token) => client.DropStagedAsync(move.User, request, token), stop);
         await ReferenceOldCopy.ReportAsync(result.Files, damaged, SetAside);
-    }
-
-    // A store up to commit e2ebe377 does not show a staged copy. Its content is known only while the source still has
-    // the hold under which it was completed.
-    private async Task DropAtOlderStoreAsync(MoveRecord move, StagedMail staged, CancellationToken stop)
-    {
-        var isUnchanged = staged.Hold is not null && StoreKinds.Of(Node(move.From)) == StoreKind.Reference
-            && (await StateAsync(move.From, move, stop)).Hold == staged.Hold;
-        if (isUnchanged && !(await ReadSourceAsync(move, stop)).Folders.Any(folder => folder.Messages.Values.Contains(UInt128.Zero)))
-        {
-            await AskLongAsync(move, (client, token) => client.DropStagedAsync(move.User, staged.Move, token), stop);
-            return;
-        }
-
-        var kept = $"{move.To} keeps its unfinished copy of {move.User}: it is an older version, which cannot compare it "
-            + $"with {move.From}. Upgrade {move.To}, or wait for its Moves:StagedKeep";
-        if (staged.Move != move.Id || MoveMachine.MayFailInUndo(MoveAction.DropCopy, move.Step))
-        {
-            throw new MoveException(kept);
-        }
-
-        // The undo must go on, and a late request must not activate the copy. Beginning a mailbox makes it incomplete.
-        // A pulled copy would lose its source's address by that.
-        if (ReadSource is not null)
-        {
-            await AskAsync(move.To, client => client.ListPushedAsync(move.User, move.Id, ulong.MaxValue, 1, stop));
-        }
-
-        await damaged.WriteLineAsync(kept + ".");
     }
 
     private Task<LiveMail> ReadSourceAsync(MoveRecord move, CancellationToken stop) =>

@@ -164,7 +164,7 @@ internal sealed record Diagnosis(WhyCause Cause, string Explanation, string? Adv
         {
             null => new(
                 WhyCause.StoreDown, $"The {store} accepts connections from {node.Node}, but has not answered logins since {Time(bad.DownSince!.Value)}."),
-            var problem when ProxyCodes.Of(bad) == AdminCodes.StoreCertificate =>
+            var problem when bad.Code == AdminCodes.StoreCertificate =>
                 new(WhyCause.StoreCertificate, $"The certificate of the {store} is refused by {node.Node}: {problem}."),
             var problem => new(WhyCause.StoreDown, $"The {store} does not answer {node.Node}: {problem}."),
         };

@@ -41,7 +41,7 @@ internal static class RefusalDiagnosis
             .OrderByDescending(login => places.Contains(AddressOf(login.Client))).ThenByDescending(login => login.Last).FirstOrDefault();
 
         // If somebody guesses passwords of several users from one address, the address itself is blocked. To end this block, the command must name the address.
-        var address = ProxyCodes.Of(last) == AdminCodes.AddressBlocked ? $" --client {last.Client.Split('/')[0]}" : "";
+        var address = last.Code == AdminCodes.AddressBlocked ? $" --client {last.Client.Split('/')[0]}" : "";
         var unblock = $"mailproxy user unblock {ShellWord.Of(user)}{address}{config}";
         if (wrong is null)
         {
@@ -92,7 +92,7 @@ internal static class RefusalDiagnosis
     // A later login, from anywhere, shows that the directory and the store work. But one mail program may still have a fault.
     private static bool IsOver(AdminRefused login, DateTimeOffset? lastLogin, DateTimeOffset now)
     {
-        var code = ProxyCodes.Of(login);
+        var code = login.Code;
         var isOfProgram = RefusalReason.Of(login).Cause is WhyCause.WrongPassword or WhyCause.ClientTls
             || code == AdminCodes.NotAllowed || LoginName.BlankOf(login.Name) is not null;
         return lastLogin > login.Last && (!isOfProgram || now - login.Last > Retry);

@@ -86,7 +86,7 @@ internal static class LockOperations
         }
 
         var ask = note is null ? ProxyRequests.Unlock.With(new(name)) : ProxyRequests.Lock.With(new(name, note));
-        var answers = (await nodes.AskAsync(null, ask, call.Stop)).Select(answer => RequireSaved(RequireDomains(answer, name))).ToList();
+        var answers = (await nodes.AskAsync(null, ask, call.Stop)).Select(RequireSaved).ToList();
         var told = answers.Values();
         if (nodes.Consul is null && told.Count == 0)
         {
@@ -104,12 +104,6 @@ internal static class LockOperations
             NotInConsul = notInConsul,
         };
     }
-
-    // Proxies up to commit e2ebe377 take @domain for a user's name, and confirm its lock.
-    private static NodeAnswer<NodeLock> RequireDomains(NodeAnswer<NodeLock> answer, string name) =>
-        LockNames.IsDomain(name) && answer.Value is { IsOfDomain: false }
-            ? new(answer.Proxy, null, "it runs an older version of MailProxy, which cannot lock a domain")
-            : answer;
 
     private static NodeAnswer<NodeLock> RequireSaved(NodeAnswer<NodeLock> answer) => answer.Value is { IsForgottenAtRestart: true }
         ? new(answer.Proxy, null, "the lock applies, but a restart would end it. Upgrade this proxy, and repeat the command")

@@ -22,10 +22,7 @@ internal static class MailOperations
         var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.Mail.With(query), call.Stop);
         var ended = call.Cluster.Time.GetUtcNow();
         var told = answers.Where(answer => answer.Value is not null).Select(answer => (answer.Proxy.Node, answer.Value!.Found, answer.Value.Now)).ToList();
-
-        // Proxies up to commit e2ebe377 do not know these filters.
-        var filter = FilterOf(request.Fate, request.Store, request.Client);
-        var lines = told.SelectMany(one => (one.Found?.Records ?? []).Where(filter.Selects).Reverse().Select(record => new MailLine(one.Node, record)))
+        var lines = told.SelectMany(one => (one.Found?.Records ?? []).Reverse().Select(record => new MailLine(one.Node, record)))
             .OrderBy(line => line.Record.Time).ToList();
         return new(
             [.. lines.TakeLast(request.Limit)], lines.Count > request.Limit || told.Exists(one => one.Found is { HasMore: true }),
@@ -43,7 +40,7 @@ internal static class MailOperations
             Zone = zone,
         };
 
-        double? ClockOf(DateTimeOffset? now) => Status.ClockOffsets.Of(now, began, ended) is { } off && off.Duration() > call.Cluster.Settings.Watch.ClockOffset
+        double? ClockOf(DateTimeOffset now) => Status.ClockOffsets.Of(now, began, ended) is var off && off.Duration() > call.Cluster.Settings.Watch.ClockOffset
             ? Math.Round(off.TotalSeconds)
             : null;
     }

@@ -15,14 +15,11 @@ public sealed record SetAsideAnswer(IReadOnlyList<SetAsideFile> Files, IReadOnly
         {
             table.Add(
                 file.User, file.Store, Day(file.Time), $"{file.Messages}", $"{file.Scripts}", BulkMoveReport.Size(file.Octets),
-                CauseOf(file), Day(file.Restored), $"{file.Machine}:{file.Path}");
+                file.Cause, Day(file.Restored), $"{file.Machine}:{file.Path}");
         }
 
         return string.Join('\n', [Files.Count == 0 ? "No set-aside mail was found." : table.ToString(), .. NotAsked.Select(ControlCharacters.Escape)]);
     }
-
-    // Only a store of version 1.1.0 still deletes files by itself.
-    private static string CauseOf(SetAsideFile file) => file.Ends is null ? file.Cause : $"{file.Cause}, expires {Day(file.Ends)}";
 
     private static string? Day(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 }

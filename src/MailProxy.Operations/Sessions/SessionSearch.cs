@@ -9,21 +9,20 @@ internal static class SessionSearch
     public static async Task<AdminAnswer<AdminSessionPage>> ReadAsync(
         AdminClient client, Uri node, SessionsRequest request, CancellationToken cancellationToken)
     {
-        var (user, limit, filter) = (request.User?.ToLowerInvariant(), request.Limit, new AdminSessionFilter(request.Store, request.Client, request.Protocol));
+        var (user, limit) = (request.User?.ToLowerInvariant(), request.Limit);
         var sessions = new List<AdminSession>();
         string? after = null;
         while (true)
         {
             var count = Math.Min(Page, limit - sessions.Count);
-            var query = new SessionsQuery($"{count}", user, after, filter.Store, filter.Client, filter.Protocol);
+            var query = new SessionsQuery($"{count}", user, after, request.Store, request.Client, request.Protocol);
             var answer = await ProxyRequests.Sessions.SendAsync(client, node, query, cancellationToken);
             if (answer.Value is not { } page)
             {
                 return answer;
             }
 
-            // An older proxy ignores the filter.
-            sessions.AddRange(page.Sessions.Where(filter.Matches));
+            sessions.AddRange(page.Sessions);
             after = page.Next;
             if (after is null || sessions.Count >= limit)
             {

@@ -12,9 +12,6 @@ internal sealed class AuditEndpoints(AuditTrail audit, ILogger logger)
     /// <summary>For a client that has given no name.</summary>
     public const string Nameless = "an HTTP client";
 
-    // Commands up to commit e2ebe377 send no limit.
-    private const string UsualLimit = "500";
-
     // These write their own line.
     private static readonly string[] Unaudited = [ProxyRequests.Mail.Path, ProxyRequests.AddAudit.Path];
 
@@ -30,7 +27,7 @@ internal sealed class AuditEndpoints(AuditTrail audit, ILogger logger)
 
     private async Task<List<AuditLine>> ReadAsync(LimitQuery query, HttpContext context)
     {
-        var lines = await audit.ReadAsync(Limit(query.Limit ?? UsualLimit, AuditTrail.Most));
+        var lines = await audit.ReadAsync(Limit(query.Limit, AuditTrail.Most));
         return context.Role() == AdminRole.Reader ? lines.ConvertAll(line => line.ForReader()) : lines;
     }
 

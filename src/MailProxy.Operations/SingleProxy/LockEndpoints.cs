@@ -106,6 +106,7 @@ internal sealed record NodeLock(bool IsDone)
     /// <summary>Set only by a node of 1.2.0. Later ones refuse a lock that they cannot save.</summary>
     public bool IsForgottenAtRestart { get; init; }
 
+    /// <summary>Only written: without it, a command of 1.2.0 says that this proxy cannot lock a domain.</summary>
     public bool IsOfDomain { get; init; }
 
     /// <summary>After an unlock: another lock that still stops the user, or null.</summary>

@@ -100,9 +100,9 @@ internal sealed record NodeChange(bool IsDone)
 /// <param name="Found">Null if the proxy keeps no history.</param>
 internal sealed record NodeMail(FoundMail? Found)
 {
-    /// <summary>The proxy's clock. Null from older proxies.</summary>
-    public DateTimeOffset? Now { get; init; }
+    /// <summary>The proxy's clock.</summary>
+    public DateTimeOffset Now { get; init; }
 
-    /// <summary>False if the proxy has no listener for SMTP or LMTP, and so needs no history. Null from older proxies.</summary>
+    /// <summary>False if the proxy has no listener for SMTP or LMTP, and so needs no history. Null from version 1.2.0.</summary>
     public bool? TakesMail { get; init; }
 }

@@ -5,13 +5,12 @@ namespace MailProxy.Operations.Status;
 /// <summary>Finds the proxies whose clocks are off.</summary>
 internal static class ClockOffsets
 {
-    /// <summary>Returns by how much a proxy's clock is at least ahead, or null if the proxy has not told its time.</summary>
+    /// <summary>Returns by how much a proxy's clock is at least ahead.</summary>
     /// <param name="asked">When the request was sent, by the own clock, like <paramref name="answered"/>.</param>
-    public static TimeSpan? Of(DateTimeOffset? told, DateTimeOffset asked, DateTimeOffset answered) => told switch
+    public static TimeSpan Of(DateTimeOffset told, DateTimeOffset asked, DateTimeOffset answered) => told switch
     {
-        null => null,
-        { } time when time < asked => time - asked,
-        { } time when time > answered => time - answered,
+        _ when told < asked => told - asked,
+        _ when told > answered => told - answered,
         _ => TimeSpan.Zero,
     };
 

@@ -9,7 +9,7 @@ internal static class SettingsComparison
 
     public static IEnumerable<Finding> Find(IReadOnlyList<NodeFindings> nodes)
     {
-        var told = nodes.Where(node => node.Settings is not null).Select(node => (node.Node, Settings: node.Settings!)).ToList();
+        var told = nodes.Select(node => (node.Node, node.Settings)).ToList();
         if (Camps(told.Select(one => (one.Node, one.Settings.Users))) is { } files)
         {
             yield return DirectoriesDisagree.At("", $"the users' files differ: {files}");

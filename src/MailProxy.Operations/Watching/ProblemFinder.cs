@@ -195,10 +195,9 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
 internal sealed record NodeFindings(
     string Node, bool IsLooking, int Stores, IReadOnlyList<Finding> Findings, IReadOnlyList<SenderLine> Senders, int AlarmRecipients)
 {
-    /// <summary>Null from proxies up to commit e2ebe377, like <see cref="Now"/>.</summary>
-    public NodeSettings? Settings { get; init; }
+    public required NodeSettings Settings { get; init; }
 
-    public DateTimeOffset? Now { get; init; }
+    public DateTimeOffset Now { get; init; }
 
     /// <summary>True for a node without listeners for users. Otherwise null.</summary>
     public bool? ServesNobody { get; init; }

@@ -56,7 +56,7 @@ internal static class StoreFindings
     private static string Explain(StoreCandidate server) =>
         server.Checks.HasStoppedReporting ? "it no longer reports to Consul, so it has died or hangs" : $"Consul says: {server.Detail}";
 
-    private static ProblemKind[] KindsOf(StoreWarning warning) => OlderPhrases.CodeOf(warning) switch
+    private static ProblemKind[] KindsOf(StoreWarning warning) => warning.Code switch
     {
         StoreWarningCode.DiskFull or StoreWarningCode.DiskNearlyFull => [StoreFull],
         StoreWarningCode.DatabaseFailed or StoreWarningCode.DatabaseWaits => [StoreDefersMail],

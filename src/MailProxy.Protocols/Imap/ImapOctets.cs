@@ -8,10 +8,7 @@ public static class ImapOctets
     /// <summary>ATOM-CHAR: any CHAR except <c>( ) {</c> SP CTL <c>% * " \ ]</c>.</summary>
     public static SearchValues<byte> Atom { get; } = Of(AtomCharacters);
 
-    /// <summary>ASTRING-CHAR: ATOM-CHAR or <c>]</c>.</summary>
-    public static SearchValues<byte> Astring { get; } = Of(AtomCharacters + "]");
-
-    /// <summary>A tag: ASTRING-CHAR except <c>+</c>.</summary>
+    /// <summary>A tag: ATOM-CHAR or <c>]</c>, except <c>+</c>.</summary>
     public static SearchValues<byte> Tag { get; } = Of(AtomCharacters.Replace("+", "", StringComparison.Ordinal) + "]");
 
     /// <summary>list-char: ATOM-CHAR, <c>]</c> and the wildcards of LIST.</summary>

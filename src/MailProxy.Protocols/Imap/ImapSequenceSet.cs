@@ -6,9 +6,6 @@ namespace MailProxy.Protocols.Imap;
 /// </summary>
 public sealed class ImapSequenceSet
 {
-    /// <summary>The greatest number that a set can contain. Some clients write <c>1:4294967295</c> for all messages, in place of 1:*.</summary>
-    public const uint Star = uint.MaxValue;
-
     // In a set, "*" means the largest number in the mailbox. It is stored as 0, because no message has that number.
     private const uint Largest = 0;
 

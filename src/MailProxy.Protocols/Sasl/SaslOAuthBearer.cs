@@ -23,11 +23,6 @@ public sealed record SaslOAuthBearer(string AuthorizationId, string Host, int Po
     private const int MostPairs = 16;
 
     /// <summary>
-    /// The client sends this response after the server has reported an error in JSON. The server then ends the failed login (RFC 7628 3.2.3).
-    /// </summary>
-    public static ReadOnlySpan<byte> DummyResponse => [Separator];
-
-    /// <summary>
     /// Parses a decoded message. The result is Malformed if the form is wrong, a key is repeated, or there is no valid <see cref="BearerToken"/>. A client that
     /// asks for channel binding also gets Malformed, because OAUTHBEARER has no channel binding. Names must be UTF-8 without control characters, and have at
     /// most 255 octets.

@@ -2,7 +2,6 @@ namespace MailProxy.Routing.Consul;
 
 /// <summary>
 /// A store's warnings as the output of its check in Consul: <c>TEXT | TEXT [codes: CODE CODE]</c>.
-/// The codes come last, because older proxies read only the first 300 characters, and need the texts.
 /// </summary>
 internal static class CheckOutput
 {

@@ -33,8 +33,8 @@ internal sealed record PlaceScene(
     /// <summary>The spread with which the servers are registered. The table may still have another.</summary>
     public ServerSpread Spread { get; init; }
 
-    /// <summary>True if some proxy knows only <see cref="ServerSpread.One"/>, or does not take part.</summary>
-    public bool HasOlderProxies { get; init; }
+    /// <summary>True if some proxy runs, but does not take part.</summary>
+    public bool HasMissingProxies { get; init; }
 
     public bool HasCatchUp { get; init; }
 

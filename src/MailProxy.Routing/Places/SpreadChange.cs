@@ -13,7 +13,7 @@ internal static class SpreadChange
         if (table.NextSpread is not { } next)
         {
             var isCalm = !table.IsChanging && scene.HaveConfirmed(table.Epoch) && scene.Pace > 0;
-            if (!isCalm || scene.Spread == table.Spread || scene.HasOlderProxies || !IsPossible(scene, table))
+            if (!isCalm || scene.Spread == table.Spread || scene.HasMissingProxies || !IsPossible(scene, table))
             {
                 return null;
             }

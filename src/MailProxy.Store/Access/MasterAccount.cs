@@ -8,14 +8,10 @@ internal sealed class MasterAccount
     private readonly byte[] _name;
     private readonly byte[] _password;
 
-    // The file's first line octet for octet, for clients other than the proxy that send it so.
-    private readonly byte[] _line;
-
-    private MasterAccount(string name, ReadOnlySpan<byte> password, ReadOnlySpan<byte> line)
+    private MasterAccount(string name, string password)
     {
         _name = SHA256.HashData(Encoding.UTF8.GetBytes(name));
-        _password = SHA256.HashData(password.IsEmpty ? line : password);
-        _line = SHA256.HashData(line.IsEmpty ? password : line);
+        _password = SHA256.HashData(Encoding.UTF8.GetBytes(password));
     }
 
     /// <summary>Reads the master account's password from a file, as the proxy does.</summary>
@@ -23,22 +19,17 @@ internal sealed class MasterAccount
     public static MasterAccount Load(string name, string passwordFile)
     {
         var password = SecretFile.Password(passwordFile);
-        var octets = File.ReadAllBytes(passwordFile);
-        var end = octets.AsSpan().IndexOfAny((byte)'\r', (byte)'\n');
-        var line = end < 0 ? octets : octets.AsSpan(0, end);
-
-        // A line of blanks, or a byte order mark alone, must not open the account.
-        line = line.ContainsAnyExcept((ReadOnlySpan<byte>)[0, (byte)' ', (byte)'\t', 0xBB, 0xBF, 0xEF, 0xFE, 0xFF]) ? line : [];
-        var text = SecretFile.IsText(password) ? Encoding.UTF8.GetBytes(password) : [];
-        if (line.IsEmpty && text.Length == 0)
+        if (password.Length == 0)
         {
             throw new InvalidDataException($"'{passwordFile}' is empty; put the master account's password on its first line.");
         }
 
-        var account = new MasterAccount(name, text, line);
-        CryptographicOperations.ZeroMemory(octets);
-        CryptographicOperations.ZeroMemory(text);
-        return account;
+        if (!SecretFile.IsText(password))
+        {
+            throw new InvalidDataException($"'{passwordFile}' is not text in UTF-8; save it as UTF-8.");
+        }
+
+        return new(name, password);
     }
 
     public static string? FindProblem(string passwordFile)
@@ -61,7 +52,7 @@ internal sealed class MasterAccount
         SHA256.HashData(Encoding.UTF8.GetBytes(name), digest);
         var isName = CryptographicOperations.FixedTimeEquals(digest, _name);
         SHA256.HashData(password, digest);
-        var isPassword = CryptographicOperations.FixedTimeEquals(digest, _password) | CryptographicOperations.FixedTimeEquals(digest, _line);
+        var isPassword = CryptographicOperations.FixedTimeEquals(digest, _password);
         return isName & isPassword;
     }
 }

@@ -50,7 +50,6 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         routes.MapPost(User + "/erase", Guard(EraseAsync));
         routes.MapDelete(User + "/staged", Guard(DropWithoutProofAsync));
         routes.MapPost(User + "/staged", Guard(DropAsync));
-        routes.MapDelete(User + "/left-behind", Guard(PurgeWithoutProofAsync));
         routes.MapPost(User + "/left-behind", Guard(PurgeAsync));
         routes.MapPost(User + "/prepare", Guard(PrepareAsync));
         routes.MapGet("/moves/users", Guard(ListUsersAsync, isOfUser: false));
@@ -337,7 +336,7 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
     private async Task<IResult> PurgeAsync(HttpContext context, string user, CancellationToken stop)
     {
         var request = await ReadProofAsync(context, stop);
-        return Deleted(await moves.PurgeAsync(user, request.Move, request, stop));
+        return Deleted(await moves.PurgeAsync(user, request, stop));
     }
 
     private async Task<IResult> DropAsync(HttpContext context, string user, CancellationToken stop)
@@ -350,9 +349,6 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
 
         return Deleted(await moves.DropStagedAsync(user, request.Move, request.Live, stop));
     }
-
-    private async Task<IResult> PurgeWithoutProofAsync(HttpContext context, string user, CancellationToken stop) =>
-        State(moves.Get(user, (await moves.PurgeAsync(user, MoveOf(context), proof: null, stop)).Files));
 
     private async Task<IResult> DropWithoutProofAsync(HttpContext context, string user, CancellationToken stop) =>
         State(moves.Get(user, (await moves.DropStagedAsync(user, MoveOf(context), source: null, stop)).Files));

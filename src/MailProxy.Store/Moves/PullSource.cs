@@ -27,18 +27,16 @@ internal sealed class PullSource(HttpClient http, Uri from, string user, string 
     public Task<ExportUids?> UidsAsync(ulong mailbox, CancellationToken cancellationToken) =>
         GetAsync(Of(mailbox) + "/uids", "", ExportJson.Default.ExportUids, cancellationToken);
 
-    /// <summary>
-    /// Reads a page of the user's recent deliveries, which help to recognize repeated messages. Returns null if the other store is an older version, which does
-    /// not remember deliveries.
-    /// </summary>
+    /// <summary>Reads a page of the user's recent deliveries, which help to recognize repeated messages.</summary>
     /// <param name="after">The last digest of the previous page, or an empty array for the first page.</param>
     /// <param name="since">Deliveries before this time are left out. The unit is seconds since 1970, by the other store's clock.</param>
-    public Task<ExportDeliveries?> DeliveriesAsync(byte[] after, long since, CancellationToken cancellationToken) =>
-        GetAsync(
+    public async Task<ExportDeliveries> DeliveriesAsync(byte[] after, long since, CancellationToken cancellationToken) =>
+        await GetAsync(
             "/taken",
             string.Create(CultureInfo.InvariantCulture, $"&after={Convert.ToHexString(after)}&since={since}"),
             ExportJson.Default.ExportDeliveries,
-            cancellationToken);
+            cancellationToken)
+        ?? throw new PullFailedException($"The source at {from} does not list its recent deliveries. Check its version and its log.");
 
     /// <summary>
     /// Passes a message's content to a callback as it arrives. Returns false if the message was expunged. Throws if no data arrive for the given time.

@@ -129,12 +129,12 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
     }
 
     /// <summary>Deletes the old mail of a user who has moved away. Without <paramref name="proof"/>, all is set aside first.</summary>
-    public async Task<DeletionResult> PurgeAsync(string user, string move, DeletionRequest? proof, CancellationToken cancellationToken)
+    public async Task<DeletionResult> PurgeAsync(string user, DeletionRequest proof, CancellationToken cancellationToken)
     {
-        var result = await _deleting.PurgeAsync(user, move, proof, cancellationToken);
-        if (proof is not { IsDryRun: true })
+        var result = await _deleting.PurgeAsync(user, proof, cancellationToken);
+        if (!proof.IsDryRun)
         {
-            MoveLog.Done(logger, move, user, "left-behind mail removed");
+            MoveLog.Done(logger, proof.Move, user, "left-behind mail removed");
         }
 
         return result;
@@ -371,7 +371,6 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
             // A later pass is short, and its user may be on hold. It must not wait for the first passes of other commands.
             if (_jobs.Values.Count(other => !other.IsOver) >= options.MaxPulls * (present?.Move == move ? 2 : 1))
             {
-                // Commands up to commit e2ebe377 wait only if they find "(Moves:MaxPulls)" in this text.
                 throw new StoreFaultException(
                     StoreFaultKind.TooManyPulls, $"{options.MaxPulls} users are being pulled already (Moves:MaxPulls): try again later.");
             }

@@ -150,11 +150,10 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
     {
         var deliveries = new List<RecentDelivery>();
         byte[] after = [];
-        for (var isFirst = true;
-            deliveries.Count < MaxDeliveries && await source.DeliveriesAsync(after, deliveriesSince, cancellationToken) is { } page;
-            isFirst = false)
+        for (var isFirst = true; deliveries.Count < MaxDeliveries; isFirst = false)
         {
-            DeliveriesSince = isFirst ? Math.Max(0, (page.Now ?? 0) - ClockMargin) : DeliveriesSince;
+            var page = await source.DeliveriesAsync(after, deliveriesSince, cancellationToken);
+            DeliveriesSince = isFirst ? Math.Max(0, page.Now - ClockMargin) : DeliveriesSince;
             if (page.Copies.Count == 0)
             {
                 break;

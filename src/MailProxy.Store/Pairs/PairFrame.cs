@@ -56,13 +56,13 @@ internal enum PairFrame : byte
     /// <summary>From the standby: 1 if the catch-up may begin, or 0 if an operator must choose between the two nodes.</summary>
     Ready,
 
-    /// <summary>Like Offer, for a file that a move has set aside. Only for a node with <see cref="PairHello.TakesMovedFiles"/>.</summary>
+    /// <summary>Like Offer, for a file that a move has set aside.</summary>
     MovedOffer,
 
     /// <summary>Like File, for such a file.</summary>
     MovedFile,
 
-    /// <summary>The name of such a file, which the standby deletes. Only for a node with <see cref="PairHello.TakesDeletions"/>.</summary>
+    /// <summary>The name of such a file, which the standby deletes.</summary>
     MovedDeleted,
 }
 

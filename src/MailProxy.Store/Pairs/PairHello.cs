@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Pairs;
 
 /// <summary>What a node tells the other one about itself.</summary>
-/// <param name="TakesMovedFiles">False for a serving node up to commit e2ebe377.</param>
-/// <param name="TakesDeletions">False for a standby up to version 1.1.0.</param>
+/// <param name="TakesMovedFiles">Only written: without it, a standby of 1.2.0 offers no set-aside files.</param>
+/// <param name="TakesDeletions">Only written: without it, a serving node of 1.2.0 passes on no deletions of such files.</param>
 internal sealed record PairHello(
     string Name, NodeState State, NodeData Data, bool TakesMovedFiles = false, bool TakesDeletions = false);
 

@@ -43,7 +43,7 @@ internal sealed class StandbyAdmission(StoreParts parts, PairWire wire, PairHell
                         return false;
                     }
 
-                    deletions.Attach(standby.TakesDeletions ? wire : null, _offered);
+                    deletions.Attach(wire, _offered);
                     return true;
                 default:
                     throw new IOException("The standby has sent an unknown frame.");

@@ -25,8 +25,7 @@ internal sealed class StandbyDeletions(string folder)
     }
 
     /// <summary>Call this when a standby has offered all its files. A marker that none of them needs is removed.</summary>
-    /// <param name="wire">Null if the standby is too old to delete files.</param>
-    public void Attach(PairWire? wire, IEnumerable<string> offered)
+    public void Attach(PairWire wire, IEnumerable<string> offered)
     {
         lock (_gate)
         {

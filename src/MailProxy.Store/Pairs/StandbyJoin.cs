@@ -88,12 +88,9 @@ internal sealed class StandbyJoin(StoreParts parts, PairWire wire, PairHello ser
     // Commands reach only the serving node, so it needs what moves have set aside while this node served.
     private void OfferMovedFiles()
     {
-        if (serving.TakesMovedFiles)
+        foreach (var path in parts.MovedAside.Paths())
         {
-            foreach (var path in parts.MovedAside.Paths())
-            {
-                Offer(path, PairFrame.MovedOffer, PairFrame.MovedFile);
-            }
+            Offer(path, PairFrame.MovedOffer, PairFrame.MovedFile);
         }
     }
 

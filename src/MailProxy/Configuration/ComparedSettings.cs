@@ -65,7 +65,7 @@ internal static class ComparedSettings
         return [(path, Convert.ToString(value, CultureInfo.InvariantCulture) ?? "")];
     }
 
-    // A list has one digest, which must stay that of a node of 1.1.0 with the same file.
+    // A list has one digest, which must stay that of a node of 1.2.0 with the same file.
     private static bool IsUnsetAddition((string Name, string Text) value) => value is ("Stores:Access:Addresses" or "Stores:Access:Login", "");
 
     // A section such as Directory:File, and a switch or limit such as Limits:SessionsPerUser, only have a similar name.

@@ -19,10 +19,6 @@ public sealed class StoreConfig : INodeConfig
     [RestartOnly]
     public TransportKind Transport { get; set; } = TransportKind.Auto;
 
-    /// <summary>Has no effect: a store does not warm up.</summary>
-    [Range(typeof(TimeSpan), "00:00:00", "00:05:00"), RestartOnly]
-    public TimeSpan Rehearsal { get; set; }
-
     /// <summary>Where the mail is kept, and the limits for messages and mailboxes.</summary>
     [Required, RestartOnly]
     public StoreOptions Store { get; set; } = new();

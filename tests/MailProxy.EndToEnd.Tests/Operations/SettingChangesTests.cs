@@ -58,7 +58,6 @@ public sealed class SettingChangesTests
         var next = new StoreConfig { Listeners = [new StoreListenerOptions { Port = 1 }] };
         next.Node.Name = "other";
         next.Transport = TransportKind.Portable;
-        next.Rehearsal = TimeSpan.FromSeconds(1);
         next.Store.Data = "other";
         next.Tls.Certificate = "other.pem";
         next.Access.AllowClearText = !next.Access.AllowClearText;

@@ -26,7 +26,6 @@ internal sealed class StoreProcess
         File.WriteAllText(_config, JsonSerializer.Serialize(new
         {
             Node = new { Name = "store-1", HostName = "localhost", Address = "127.0.0.1" },
-            Rehearsal = "00:00:00",
             Store = new { Data, Engine = engine },
             Pair = new { Role = role, Port = HeldPort.Take() },
             Listeners = new[] { ("imap", _imap), ("lmtp", _lmtp) }.Select(one => new { Protocol = one.Item1, Address = "127.0.0.1", Port = one.Item2, Tls = "none" }),

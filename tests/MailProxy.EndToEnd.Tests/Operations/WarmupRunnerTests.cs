@@ -66,7 +66,7 @@ public sealed partial class WarmupRunnerTests
     }
 
     [Fact]
-    public async Task A_store_accepts_the_setting_and_serves_at_once()
+    public async Task A_store_serves_at_once()
     {
         using var folder = new TempDirectory();
         await File.WriteAllTextAsync(folder.File("store.json"), JsonSerializer.Serialize(new
@@ -77,7 +77,7 @@ public sealed partial class WarmupRunnerTests
             Access = new { AllowClearText = true },
             Consul = new { Address = "http://127.0.0.1:1" },
         }));
-        await using var store = MailProxyProcess.Start("store", "--config", folder.File("store.json"), "--set", "Rehearsal=00:05:00");
+        await using var store = MailProxyProcess.Start("store", "--config", folder.File("store.json"));
         var port = int.Parse(LmtpPort().Match(await store.SeeAsync("Store store-1 serves")).Groups[1].Value, CultureInfo.InvariantCulture);
         await using var client = new DialogueClient(await new PortableTransport().ConnectAsync(new IPEndPoint(IPAddress.Loopback, port)));
         await client.ExpectAsync("220 *");

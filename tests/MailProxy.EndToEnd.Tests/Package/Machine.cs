@@ -41,7 +41,9 @@ internal sealed partial class Machine : WatchedProcess
             var announced = InitLine().Match(await machine.SeeAsync("Its init is process"));
             Assert.True(announced.Success, machine.Output);
             machine.Init = int.Parse(announced.Groups["process"].Value, CultureInfo.InvariantCulture);
-            await machine.RunAsync($"systemctl set-environment MAILPROXY__Rehearsal=0s {string.Join(' ', ShortLived.Assignments)}");
+            const string DropIns = "/run/systemd/system/mailproxy-proxy.service.d";
+            await machine.RunAsync($"mkdir -p {DropIns} && printf '[Service]\\nEnvironment=MAILPROXY__Rehearsal=0s\\n' >{DropIns}/no-warm-up.conf");
+            await machine.RunAsync($"systemctl set-environment {string.Join(' ', ShortLived.Assignments)}");
             return machine;
         }
         catch

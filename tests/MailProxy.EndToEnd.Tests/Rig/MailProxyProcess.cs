@@ -33,7 +33,7 @@ internal sealed class MailProxyProcess : WatchedProcess
         start.Environment.Remove("CONSUL_HTTP_ADDR");
 
         // Skip the warm-up, which takes seconds of CPU time. Tests of the warm-up switch it on with --set.
-        if (arguments is ["proxy" or "store" or "dev", ..])
+        if (arguments is ["proxy" or "dev", ..])
         {
             start.Environment["MAILPROXY__Rehearsal"] = "00:00:00";
         }

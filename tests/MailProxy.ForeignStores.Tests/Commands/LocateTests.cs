@@ -145,17 +145,6 @@ public sealed class LocateTests
     }
 
     [Fact]
-    public async Task An_older_reference_store_is_searched_too()
-    {
-        await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
-        await rig.DoAsync(Move);
-        ((MemoryReferenceStore)rig.Old).IsOlder = ((MemoryReferenceStore)rig.New).IsOlder = true;
-        await rig.PutAsync($"users/{Alice}", "old");
-
-        Assert.Contains("1 users: 1 right. 1 were pinned.", await rig.DoAsync(All with { Pin = true }));
-    }
-
-    [Fact]
     public async Task The_search_reads_lists_and_asks_again_only_about_those_who_look_wrong()
     {
         await using var rig = await StartAsync(Kind.Reference, Kind.Reference);

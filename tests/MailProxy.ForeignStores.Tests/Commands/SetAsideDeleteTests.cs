@@ -141,20 +141,17 @@ public sealed class SetAsideDeleteTests
     }
 
     [Fact]
-    public async Task A_reference_store_deletes_its_file_unless_it_is_down_or_too_old()
+    public async Task A_reference_store_deletes_its_file_unless_it_is_down()
     {
         await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
         var store = await SetAsideAtStoreAsync(rig);
 
         store.IsDown = true;
         var silent = await rig.AskAsync(OfAlice);
-        (store.IsDown, store.DeletesSetAside) = (false, false);
-        var older = await rig.AskAsync(OfAlice);
 
-        Assert.Equal((1, 1), (silent.ExitCode, older.ExitCode));
+        Assert.Equal(1, silent.ExitCode);
         Assert.Contains("The files of old are not known", silent.ToText());
-        Assert.Contains("old: This store is an older version", older.ToText());
-        store.DeletesSetAside = true;
+        store.IsDown = false;
         Assert.Single((await rig.AskAsync(OfAlice)).Deleted);
         Assert.Empty(store.SetAside);
     }

@@ -34,11 +34,8 @@ internal sealed class MemoryReferenceStore : MemoryStore
 
     public string Run => $"{Id}.{EraOf("")}";
 
-    /// <summary>True for a store up to commit e2ebe377, which has fewer routes, and deletes without a gate.</summary>
-    public bool IsOlder { get; set; }
-
-    /// <summary>False for version 1.1.0, which has only other methods at that path.</summary>
-    public bool DeletesSetAside { get; set; } = true;
+    /// <summary>False for version 1.0.0, which lacks the routes of the deletion gate.</summary>
+    public bool HasGate { get; set; } = true;
 
     public IEnumerable<StoredFile> SetAside => Disk.Users.Values.SelectMany(user => user.SetAside).OrderBy(one => one.File.Time);
 
@@ -116,15 +113,15 @@ internal sealed class MemoryReferenceStore : MemoryStore
             return base.Answer(request, body);
         }
 
-        if (!DeletesSetAside && Describe(request, body) == "DELETE set-aside")
+        if (!HasGate && PathOf(request) is [.., "copies" or "holding" or "digests"])
         {
-            return new(HttpStatusCode.MethodNotAllowed);
+            return new(HttpStatusCode.NotFound);
         }
 
         object answer;
         try
         {
-            answer = (IsOlder ? null : RouteOfGate(request, body)) ?? Route(request, body);
+            answer = RouteOfGate(request, body) ?? Route(request, body);
         }
         catch (StoreMoveException refusal)
         {
@@ -181,22 +178,20 @@ internal sealed class MemoryReferenceStore : MemoryStore
             ("PUT", ["hold"]) => Steps.Hold(user, Read<HoldRequest>(body)),
             ("DELETE", ["hold"]) => Steps.Release(user, Move()),
             ("PUT", ["fence"]) => Steps.Fence(user, Read<FenceRequest>(body)),
-            ("DELETE", ["fence"]) => Steps.Unfence(user, Move(), !IsOlder && query["evenIfPurged"] == "true"),
+            ("DELETE", ["fence"]) => Steps.Unfence(user, Move(), query["evenIfPurged"] == "true"),
             ("POST", ["activate"]) => Steps.Activate(user, Read<ActivateRequest>(body)),
             ("DELETE", ["staged"]) => Steps.State(user, Steps.DropStage(user, Move(), source: null)),
-            ("DELETE", ["left-behind"]) => Steps.State(user, Steps.Purge(user, Move(), request: null)),
             ("POST", ["pull"]) when PullRefusal is not null => PullRefusal,
             ("POST", ["pull"]) => Copies.Pull(user, Read<PullRequest>(body)),
             ("GET", ["pull"]) => Copies.Progress(user, Move()),
-            ("GET", ["push", var folder]) => Copies.ListPushed(user, Move(), Number(folder), validity, !IsOlder && query["digests"] == "true"),
-            ("POST", ["lists"]) when !IsOlder =>
+            ("GET", ["push", var folder]) => Copies.ListPushed(user, Move(), Number(folder), validity, query["digests"] == "true"),
+            ("POST", ["lists"]) =>
                 Array.ConvertAll(Read<PushedName[]>(body), name => Copies.ListPushed(user, Move(), name.Mailbox, name.UidValidity, false)),
             ("POST", ["push", var folder]) => Copies.Push(user, Move(), Number(folder), validity, body),
             ("POST", ["push"]) => Copies.EndPush(user, Move(), Read<PushEnd>(body)),
             ("GET", ["export"]) => Copies.Head(user, Move()),
             ("GET", ["export", var folder, "uids"]) => ExportUids.From(Copies.Folder(user, Number(folder)).Messages.Keys),
             ("GET", ["export", var folder]) => Gate.List(Copies.Folder(user, Number(folder))),
-            ("GET", ["export", var folder, var uid and not "digests"]) => Copies.Content(user, Number(folder), (uint)Number(uid)),
             _ => throw new StoreMoveException(HttpStatusCode.NotFound, "No such route."),
         };
     }
@@ -254,7 +249,7 @@ internal sealed class MemoryReferenceStore : MemoryStore
         return stored.File;
     }
 
-    private long? OldOctets() => IsOlder ? null : Disk.Users.Keys.Sum(user => Gate.Describe(user).Old?.Octets);
+    private long OldOctets() => Disk.Users.Keys.Sum(user => Gate.Describe(user).Old?.Octets ?? 0);
 
     private IEnumerable<StoreUser> LeftBehind(string? after) =>
         from user in Disk.Users.Keys

@@ -10,7 +10,7 @@ public sealed class ReferenceContractTests
     private static readonly string[] All =
     [
         .. Pulled.Union(Pushed), "release", "unfence", "drop", "flag", "low-end", "compared-end",
-        "no-lease", "purge", "proven-purge", "proven-drop",
+        "no-lease", "proven-purge", "proven-drop",
         "digests", "lists", "renumber", "lift", "merged", "erase",
     ];
 
@@ -55,7 +55,7 @@ public sealed class ReferenceContractTests
                 }
             }
 
-            yield return (random.GetItems(["purge", "proven-purge", "dry"], 1)[0], from, $"m{from}");
+            yield return (random.GetItems(["proven-purge", "dry"], 1)[0], from, $"m{from}");
         }
     }
 
@@ -88,7 +88,7 @@ public sealed class ReferenceContractTests
             answer = $"{refusal.Status} {refusal.Code}";
         }
 
-        if (step is "purge" or "proven-purge" or "drop" or "proven-drop" or "activate" or "erase")
+        if (step is "proven-purge" or "drop" or "proven-drop" or "activate" or "erase")
         {
             answer += await LookAtCopiesAsync(from.Client, user) + await LookAtCopiesAsync(to.Client, user);
         }
@@ -114,7 +114,6 @@ public sealed class ReferenceContractTests
             "lift" => await from.Client.LiftFenceAsync(user, move, Stop),
             "merged" => await from.Client.NoteMergedAsync(user, new(7, 3), Stop),
             "erase" => await from.Client.EraseAsync(user, move, Stop),
-            "purge" => await from.Client.PurgeLeftBehindAsync(user, move, Stop),
             "proven-purge" or "dry" =>
                 await from.Client.PurgeLeftBehindAsync(user, new DeletionRequest(move, await ReadAsync(to), step == "dry"), Stop),
             "proven-drop" => await to.Client.DropStagedAsync(user, new DeletionRequest(move, await ReadAsync(from)), Stop),
@@ -161,7 +160,7 @@ public sealed class ReferenceContractTests
         var inbox = head.Names.FirstOrDefault(name => name.Name == "INBOX");
         var uids = inbox is null ? [] : (await client.UidsAsync(user, move, inbox.Mailbox, Stop)).Ranges;
         var listed = (await client.ListUsersAsync("", 1_000, withSizes: true, Stop)).Users.FirstOrDefault(one => one.User == user);
-        var holding = (await client.HoldingAsync(user, Stop))!;
+        var holding = await client.HoldingAsync(user, Stop);
         return $"{holding.Own?.Messages} {holding.Own?.Octets} {holding.Staged?.Messages} {holding.Inbox?.UidNext} {holding.RefersTo} "
             + $"{holding.MergedInto} {state.HasOnlyEmptyMailboxes} "
             + $"{state.Serving} {state.HasMail} {state.Move} staged:{state.Staged?.Move}:{state.Staged?.Hold is null} {state.ActivatedMove} "
@@ -170,9 +169,9 @@ public sealed class ReferenceContractTests
 
     private static async Task<string> LookAtCopiesAsync(StoreMoveClient client, string user)
     {
-        var copies = (await client.CopiesAsync(user, Stop))!;
-        var isLeft = (await client.ListLeftBehindAsync("", Stop))!.Users.Any(one => one.User == user);
-        var files = (await client.ListSetAsideAsync(Stop))!.Where(file => file.User == user).Select(file => (file.Octets, file.Cause));
+        var copies = await client.CopiesAsync(user, Stop);
+        var isLeft = (await client.ListLeftBehindAsync("", Stop)).Users.Any(one => one.User == user);
+        var files = (await client.ListSetAsideAsync(Stop)).Where(file => file.User == user).Select(file => (file.Octets, file.Cause));
         var items = await client.ReadMailAsync(user, Stop).CountAsync(Stop);
         return $" old:{copies.Old?.Octets}:{isLeft} {copies.HasStagedMail} {copies.HasMaildirs} aside:{string.Join(',', files.Order())} items:{items}";
     }

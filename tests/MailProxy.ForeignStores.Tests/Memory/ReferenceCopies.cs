@@ -21,20 +21,11 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
         var hold = state.Move == move ? state.Hold : null;
         var scripts = stored.Scripts.Texts.IsEmpty ? null : stored.Scripts;
         var head = new ExportHead(user, store.Id, hold, lastValidity, names, [.. stored.Subscriptions], scripts, [], stored.Uidls);
-        return store.IsOlder ? head : head with { Run = store.Run, ActivatedMove = stored.Activated };
+        return head with { Run = store.Run, ActivatedMove = stored.Activated };
     }
 
     public StoredFolder Folder(string user, ulong number) => store.Disk[user].Folders.Values.FirstOrDefault(folder => folder.Id == number)
         ?? throw new StoreMoveException(HttpStatusCode.NotFound, "There is no such mailbox.");
-
-    public byte[] Content(string user, ulong number, uint uid)
-    {
-        var message = Folder(user, number).Messages.GetValueOrDefault(uid)
-            ?? throw new StoreMoveException(HttpStatusCode.NotFound, "There is no such message.");
-        return store.Damaged.Contains(message.Body)
-            ? throw new StoreMoveException(HttpStatusCode.UnprocessableEntity, "It cannot be read.")
-            : Encoding.Latin1.GetBytes(message.Content);
-    }
 
     public PullProgress Progress(string user, string move) =>
         _pulls.GetValueOrDefault(user) is { } pull && pull.Move == move ? pull : Blank(move, PullPhase.None);
@@ -101,7 +92,7 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
         RequireValid(end.Scripts?.IsValid != false && end.Uidls?.IsValid != false, "the scripts or the POP3 ids");
         var scripts = end is { Hold: null, Scripts: null } ? StageOf(user).Head?.Scripts : end.Scripts;
         var head = new ExportHead(user, Pushed, end.Hold, 0, end.Names, end.Subscriptions, scripts, null, end.Uidls);
-        foreach (var name in end.Names.Where(name => name.Mailbox != 0 && !store.IsOlder))
+        foreach (var name in end.Names.Where(name => name.Mailbox != 0))
         {
             var uids = Open(user, name.Mailbox, name.UidValidity).Messages.Keys;
             RequireValid(end.IsAsCompared(name.Mailbox, uids), "a copy that has changed since it was compared");

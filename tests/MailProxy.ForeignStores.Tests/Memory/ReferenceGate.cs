@@ -9,7 +9,7 @@ internal sealed class ReferenceGate(MemoryReferenceStore store)
     private readonly ReferenceDisk _disk = new(store);
     private readonly PreparedGates _prepared = new(store.Network.Time);
 
-    public DeletionResult ClearOld(string user, DeletionRequest? request)
+    public DeletionResult ClearOld(string user, DeletionRequest request)
     {
         var terms = DeletionCases.OfPurge(RecordOf(user).Fence!, request);
         var gate = new DeletionGate(user, _disk);
@@ -18,7 +18,7 @@ internal sealed class ReferenceGate(MemoryReferenceStore store)
             return gate.Foretell(_disk.ListOwn(user), request.Live, terms, default);
         }
 
-        return Ask(() => gate.ClearAsync(_disk.ListOwn(user), request?.Live ?? DeletionCases.NoProof, terms, default));
+        return Ask(() => gate.ClearAsync(_disk.ListOwn(user), request.Live, terms, default));
     }
 
     public DeletionResult ClearStaged(string user, LiveMail? source)
@@ -84,12 +84,12 @@ internal sealed class ReferenceGate(MemoryReferenceStore store)
     public ListedPage List(StoredFolder folder)
     {
         var entries = _disk.List("", folder).Messages.Select(message => message.Entry);
-        return new([.. entries.Select(one => new ListedMessage(one.Uid, (ushort)one.Flags, one.Keywords, one.InternalDate, one.Size))], true);
+        return new([.. entries.Select(one => new ListedMessage(one.Uid, one.Size))], true);
     }
 
     public byte[] ReadMail(string user) => Done(TarAsync(new CopyReader(user, _disk).ReadBoth(_disk.ListOwn(user), Staged(user), default)));
 
-    private DeletionResult Ask(Func<Task<Clearance>> clear) => store.IsOlder ? DeletionResult.None : Done(clear()).Result;
+    private static DeletionResult Ask(Func<Task<Clearance>> clear) => Done(clear()).Result;
 
     private LiveMail Digest(string user) => new CopyReader(user, _disk).Digest(_disk.ListOwn(user), default) with { Run = store.Run };
 

@@ -37,7 +37,7 @@ internal sealed class ReferenceSteps(MemoryReferenceStore store)
         var state = new UserMoveState(
             user, store.Id, UserServing.Serving, !stored.Folders.IsEmpty, null, null, null, null, staged, stored.Activated)
         {
-            HasOnlyEmptyMailboxes = !store.IsOlder && !stored.Folders.IsEmpty && store.Gate.HoldingOf(user).Own!.IsEmpty,
+            HasOnlyEmptyMailboxes = !stored.Folders.IsEmpty && store.Gate.HoldingOf(user).Own!.IsEmpty,
         };
         if (stored.Fence is { } fence)
         {
@@ -87,7 +87,7 @@ internal sealed class ReferenceSteps(MemoryReferenceStore store)
         }
 
         _holds.Remove(user);
-        DateTimeOffset? time = store.IsOlder ? null : store.Network.Time.GetUtcNow();
+        var time = store.Network.Time.GetUtcNow();
         return Write(user, Disk[user] with { Fence = new(request.Move, request.Hold, request.To, false, time, request.HasGaps) });
     }
 
@@ -103,7 +103,7 @@ internal sealed class ReferenceSteps(MemoryReferenceStore store)
         return Write(user, Disk[user] with { Fence = null });
     }
 
-    public DeletionResult Purge(string user, string move, DeletionRequest? request)
+    public DeletionResult Purge(string user, string move, DeletionRequest request)
     {
         var old = Disk[user];
         Require(old.Fence is not null, "The user has not left this store.");

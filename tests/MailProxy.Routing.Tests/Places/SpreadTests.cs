@@ -42,7 +42,7 @@ public sealed class SpreadTests
     public void The_spread_changes_only_after_every_proxy_has_confirmed_a_hold()
     {
         var scene = Halves with { Spread = ServerSpread.Domain };
-        Assert.Equal(PlaceStepKind.None, PlaceMachine.Next(scene with { HasOlderProxies = true }).Kind);
+        Assert.Equal(PlaceStepKind.None, PlaceMachine.Next(scene with { HasMissingProxies = true }).Kind);
 
         var hold = PlaceMachine.Next(scene);
 

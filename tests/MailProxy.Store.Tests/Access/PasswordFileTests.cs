@@ -26,15 +26,13 @@ public sealed class PasswordFileTests : IDisposable
         Assert.All<string>(["", " ", "\uFEFF", "\uFEFF ", "sécre"], wrong => Assert.False(account.Matches("proxy", Encoding.UTF8.GetBytes(wrong))));
     }
 
-    [Theory]
-    [InlineData(" secret ")]
-    [InlineData("sécret")]
-    public void The_octets_of_the_first_line_are_a_master_password_too(string line)
-    {
-        var account = MasterAccount.Load("proxy", Saved(Encoding.Latin1.GetBytes(line + "\n")));
-        Assert.True(account.Matches("proxy", Encoding.Latin1.GetBytes(line)));
-        Assert.False(account.Matches("proxy", "s\uFFFDcret"u8));
-    }
+    [Fact]
+    public void A_file_has_only_one_master_password() =>
+        Assert.False(MasterAccount.Load("proxy", Saved([.. "secret \n"u8])).Matches("proxy", "secret "u8));
+
+    [Fact]
+    public void A_file_that_is_not_utf8_is_refused() =>
+        Assert.Contains("save it as UTF-8", MasterAccount.FindProblem(Saved(Encoding.Latin1.GetBytes("sécret\n"))), StringComparison.Ordinal);
 
     [Fact]
     public void A_file_with_only_a_byte_order_mark_is_empty() =>
@@ -42,21 +40,18 @@ public sealed class PasswordFileTests : IDisposable
 
     [Fact]
     [Trait(Tier.Name, Tier.Servers)]
-    public async Task Blanks_after_the_password_for_postgresql_count_only_if_the_server_wants_them()
+    public async Task Blanks_after_the_password_for_postgresql_do_not_count()
     {
         Assert.SkipUnless(PostgresServer.IsInstalled, "postgresql is not installed");
         await using var server = await PostgresServer.StartAsync();
-        await server.ExecuteAsync("CREATE ROLE bare LOGIN PASSWORD 'secret'; CREATE ROLE blank LOGIN PASSWORD 'secret '");
-        foreach (var (host, role) in new[] { ("127.0.0.1", "bare"), ("127.0.0.1", "blank"), ("127.0.0.1,localhost", "bare") })
+        await server.ExecuteAsync("CREATE ROLE bare LOGIN PASSWORD 'secret'");
+        await using var source = new PostgresOptions
         {
-            await using var source = new PostgresOptions
-            {
-                ConnectionString = $"Host={host};Port={server.Port};Username={role};Database=postgres;Timeout=120",
-                PasswordFile = Saved([.. "\uFEFFsecret \r\n"u8]),
-            }.CreateSource();
-            await using var command = source.CreateCommand("SELECT current_user::text");
-            Assert.Equal(role, await command.ExecuteScalarAsync(TestContext.Current.CancellationToken));
-        }
+            ConnectionString = $"Host=127.0.0.1;Port={server.Port};Username=bare;Database=postgres;Timeout=120",
+            PasswordFile = Saved([.. "\uFEFFsecret \r\n"u8]),
+        }.CreateSource();
+        await using var command = source.CreateCommand("SELECT current_user::text");
+        Assert.Equal("bare", await command.ExecuteScalarAsync(TestContext.Current.CancellationToken));
     }
 
     private string Saved(byte[] octets)

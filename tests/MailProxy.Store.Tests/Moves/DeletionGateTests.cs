@@ -70,7 +70,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
     private static async Task<string> AsideAsync(MoveNode node)
     {
         List<string> files = [];
-        foreach (var file in (await node.Client.ListSetAsideAsync(Stop))!)
+        foreach (var file in await node.Client.ListSetAsideAsync(Stop))
         {
             files.Add((file.Cause == SetAsideCauses.Deleted ? "deleted: " : "doubtful: ") + await TextOfAsync(node.Client.ReadSetAsideAsync(file.Name, Stop)));
         }
@@ -111,13 +111,13 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
 
             await MoveAsync(Source, Target);
             var octets = 2 * Mail("a").Length;
-            Assert.Equal(new(_time.GetUtcNow(), 2, octets), (await Source.Client.CopiesAsync(Alice, Stop))!.Old);
-            Assert.Equal(Source.Store.Engine.Kind == EngineKind.Maildir, (await Source.Client.CopiesAsync(Alice, Stop))!.HasMaildirs);
+            Assert.Equal(new(_time.GetUtcNow(), 2, octets), (await Source.Client.CopiesAsync(Alice, Stop)).Old);
+            Assert.Equal(Source.Store.Engine.Kind == EngineKind.Maildir, (await Source.Client.CopiesAsync(Alice, Stop)).HasMaildirs);
             Assert.Equal(octets, (await Source.Client.TotalsAsync(Stop)).OldOctets);
 
             Assert.Equal(2, (await PurgeAsync()).Messages);
             Assert.Equal(("", ""), (await AsideAsync(Source), await AsideAsync(Target)));
-            Assert.Empty((await Source.Client.ListLeftBehindAsync("", Stop))!.Users);
+            Assert.Empty((await Source.Client.ListLeftBehindAsync("", Stop)).Users);
         }
 
         [Fact]
@@ -151,10 +151,10 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
         }
 
         [Fact]
-        public async Task A_purge_without_proof_sets_all_aside_and_warns_until_it_is_restored()
+        public async Task An_erasure_sets_all_aside_and_warns_until_it_is_restored()
         {
             await MoveAsync(Source, Target);
-            var file = Assert.Single((await Source.Client.PurgeLeftBehindAsync(Alice, Move, Stop)).SetAside!);
+            var file = Assert.Single((await Source.Client.EraseAsync(Alice, Move, Stop)).Files);
 
             Assert.Empty((await PutBackAsync(Source.Store)).Problems);
             Assert.Equal("doubtful: a b", await AsideAsync(Source));
@@ -168,7 +168,7 @@ public abstract class DeletionGateTests(EngineKind engine) : TwoStores(engine)
         public async Task A_set_aside_file_is_deleted_by_its_name_alone()
         {
             await MoveAsync(Source, Target);
-            var file = Assert.Single((await Source.Client.PurgeLeftBehindAsync(Alice, Move, Stop)).SetAside!);
+            var file = Assert.Single((await Source.Client.EraseAsync(Alice, Move, Stop)).Files);
             Assert.False(await Source.Client.DeleteSetAsideAsync($"../moves/{file.Name}", Stop));
             Assert.False(await Source.Client.DeleteSetAsideAsync("*.tar", Stop));
             Assert.NotNull(Source.Store.Engine.Examine());

@@ -20,9 +20,9 @@ public abstract class HoldingsTests(EngineKind engine) : TwoStores(engine)
         await Target.PullWellAsync("zed@example.org", "m-2", Source);
         Assert.Equal(new("nobody@example.org"), await Target.Client.HoldingAsync("nobody@example.org", Stop));
 
-        var first = (await Target.Client.ListHoldingsAsync("", Stop))!;
-        var second = (await Target.Client.ListHoldingsAsync(first.Next!, Stop))!;
-        var old = (await Source.Client.ListHoldingsAsync("", Stop))!.Users[0];
+        var first = await Target.Client.ListHoldingsAsync("", Stop);
+        var second = await Target.Client.ListHoldingsAsync(first.Next!, Stop);
+        var old = (await Source.Client.ListHoldingsAsync("", Stop)).Users[0];
 
         Assert.Null(second.Next);
         Assert.Equal([Alice, .. many, "zed@example.org"], first.Users.Concat(second.Users).Select(holding => holding.User));
@@ -58,7 +58,7 @@ public abstract class HoldingsTests(EngineKind engine) : TwoStores(engine)
 
         Assert.True(result is { Messages: 1, Files: [{ Messages: 1, IsDoubtful: true }] });
         Assert.Contains("closed", await File.ReadAllTextAsync(result.Files[0].Path, Stop), StringComparison.Ordinal);
-        Assert.Empty((await Source.Client.ListHoldingsAsync("", Stop))!.Users);
+        Assert.Empty((await Source.Client.ListHoldingsAsync("", Stop)).Users);
     }
 
     [Fact]

@@ -97,7 +97,7 @@ public sealed class MoveStepsTests : TwoStores
         await ConflictAsync("another move, 'm-1'", () => Target.Client.ActivateAsync(Alice, new ActivateRequest("m-2", hold), Stop));
         await FenceAsync("m-1", hold);
         await ConflictAsync("another move, 'm-1'", () => Source.Client.UnfenceAsync(Alice, "m-2", Stop));
-        await ConflictAsync("another move, 'm-1'", () => Source.Client.PurgeLeftBehindAsync(Alice, "m-2", Stop));
+        await ConflictAsync("another move, 'm-1'", () => Source.Client.PurgeLeftBehindAsync(Alice, new("m-2", new("target", [], [])), Stop));
         await ConflictAsync("another move, 'm-1'", () => Source.Client.HoldAsync(Alice, new HoldRequest("m-2", 60), Stop));
     }
 
@@ -119,7 +119,7 @@ public sealed class MoveStepsTests : TwoStores
         {
             await Target.Client.ActivateAsync(Alice, new ActivateRequest("m-1", hold), Stop);
             await Target.RestartAsync();
-            await Source.Client.PurgeLeftBehindAsync(Alice, "m-1", Stop);
+            await Source.Client.PurgeLeftBehindAsync(Alice, new("m-1", await new StoreMailReader(Target.Client, Alice).DigestAsync(Stop)), Stop);
         }
 
         await ConflictAsync("brought", () => Target.Client.PullAsync(Alice, new PullRequest("m-1", Source.Address), Stop));
@@ -146,7 +146,7 @@ public sealed class MoveStepsTests : TwoStores
     {
         await Target.Store.DeliverAsync("delivered here by mistake", Alice);
         await ConflictAsync("no finished move left behind", () => Target.Client.PullAsync(Alice, new PullRequest("m-1", Source.Address), Stop));
-        await ConflictAsync("has not left this store", () => Source.Client.PurgeLeftBehindAsync(Alice, "m-1", Stop));
+        await ConflictAsync("has not left this store", () => Source.Client.PurgeLeftBehindAsync(Alice, new("m-1", new("target", [], [])), Stop));
         await using var inbox = await Target.Store.MailboxAsync(Alice);
         Assert.Equal("delivered here by mistake", await ContentAsync(inbox, 1));
     }

@@ -95,7 +95,7 @@ public sealed class TlsMoveTests : IAsyncLifetime
         [
             () => store.GetAsync(Alice, Stop),
             () => store.HoldAsync(Alice, new HoldRequest("m-1", 60), Stop),
-            () => store.PurgeLeftBehindAsync(Alice, "m-1", Stop),
+            () => store.PurgeLeftBehindAsync(Alice, new("m-1", new("target", [], [])), Stop),
             () => store.PullAsync(Alice, new PullRequest("m-1", Address), Stop),
         ])
         {
@@ -117,7 +117,7 @@ public sealed class TlsMoveTests : IAsyncLifetime
         var user = $"/moves/users/{Uri.EscapeDataString(Alice)}";
         string[] lines =
         [
-            $"GET {user}", $"POST {user}/erase?move=m", $"PUT {user}/fence", $"DELETE {user}/left-behind?move=m", $"GET {user}/export?move=m",
+            $"GET {user}", $"POST {user}/erase?move=m", $"PUT {user}/fence", $"POST {user}/left-behind", $"GET {user}/export?move=m",
             $"GET {user}/mail", "GET /moves/users", "GET /moves/set-aside/a", "DELETE /moves/set-aside/a", "GET /moves/room", "GET /moves/set-aside",
         ];
 

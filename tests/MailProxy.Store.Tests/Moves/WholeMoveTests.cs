@@ -41,7 +41,8 @@ public sealed class WholeMoveTests : TwoStores
         var fault = await Assert.ThrowsAsync<StoreFaultException>(() => Source.Store.DeliverAsync("too late", Alice));
         Assert.Equal((StoreFaultKind.UserMoved, ToTarget), (fault.Kind, fault.Referral));
 
-        Assert.False((await Source.Client.PurgeLeftBehindAsync(Alice, Move, Stop)).HasMail);
+        await Source.Client.PurgeLeftBehindAsync(Alice, new(Move, await new StoreMailReader(Target.Client, Alice).DigestAsync(Stop)), Stop);
+        Assert.False((await Source.Client.GetAsync(Alice, Stop)).HasMail);
         await Source.Store.Engine.DrainGarbageAsync();
         Assert.Equal(1, Source.Store.StoredLinks()); // Bob's
         await using var bobs = await Source.Store.MailboxAsync(Bob);

@@ -71,7 +71,7 @@ public sealed class PairTests
         {
             var hold = (await moves.HoldAsync(Alice, "m", TimeSpan.FromMinutes(5), Stop)).Hold!;
             await moves.FenceAsync(Alice, new("m", hold, new("other", "localhost", 143, null, null)), Stop);
-            await moves.PurgeAsync(Alice, "m", proof: null, Stop);
+            await moves.EraseAsync(Alice, "m", Stop);
         }
 
         await first.StopAsync();

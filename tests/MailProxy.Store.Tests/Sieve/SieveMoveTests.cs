@@ -28,7 +28,7 @@ public sealed class SieveMoveTests : TwoStores
         await Target.Store.FilterAsync();
         Assert.Equal(("Junk, Junk", 1), (await Target.Store.PlacesAsync(), relay.Taken.Count));
 
-        await Source.Client.PurgeLeftBehindAsync(Alice, Move, Stop);
+        await Source.Client.PurgeLeftBehindAsync(Alice, new(Move, await new StoreMailReader(Target.Client, Alice).DigestAsync(Stop)), Stop);
         Assert.Equal(0, Source.Store.Rows(StoreTable.Sieve));
     }
 

@@ -132,7 +132,9 @@ class Site(contextlib.ExitStack):
             rm -rf .ssh && mkdir -p .ssh /etc/dropbear && cp /mnt/ssh/id_ed25519.pub .ssh/authorized_keys
             printf 'IdentityFile /mnt/ssh/id_ed25519\nStrictHostKeyChecking accept-new\nLogLevel error\n' >.ssh/config
             printf 'export {" ".join(["LANG=C", *_TUNING])}\n' >.bashrc
-            systemctl set-environment MAILPROXY__Rehearsal=0s {" ".join(_TUNING)}
+            mkdir -p /run/systemd/system/mailproxy-proxy.service.d
+            printf '[Service]\nEnvironment=MAILPROXY__Rehearsal=0s\n' >/run/systemd/system/mailproxy-proxy.service.d/no-warm-up.conf
+            systemctl set-environment {" ".join(_TUNING)}
             systemd-run --quiet dropbear -F -R -s""")
 
     def _start_balancer(self) -> None:

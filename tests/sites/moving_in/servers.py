@@ -91,7 +91,6 @@ class MovingSite(Site):
         ports = {"imap": 993, "pop3": 995, "sieve": 4190, "lmtp": 24, "http": 8443}
         self.write(f"{name}.json", json.dumps({
             "Node": {"Name": name, "HostName": "store", "Address": address},
-            "Rehearsal": "0s",
             "Store": {"Data": f"{name}/data", **store},
             "Listeners": [{"Protocol": protocol, "Address": address, "Port": port, "Tls": "implicit"} for protocol, port in ports.items()],
             "Tls": {"Certificate": "tls.crt", "Key": "tls.key", "ClientAuthorities": "ca.crt", "RequireClientCertificate": False},

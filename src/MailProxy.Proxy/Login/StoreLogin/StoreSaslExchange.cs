@@ -120,7 +120,7 @@ internal sealed class StoreSaslExchange
         (_isSaid, _isSecondSaid) = (true, true);
     }
 
-    // SaslOAuthBearer.DummyResponse in base64.
+    // The response to an error in JSON (RFC 7628 3.2.3), in base64.
     private static ReadOnlySpan<byte> Base64Dummy => "AQ=="u8;
 
     private static byte[] Encode(Directory.Secret secret, Func<byte[], byte[]> messageOf)

@@ -10,7 +10,7 @@ internal sealed record MemberDocument
     /// <summary>For each store: the table version (epoch) that the proxy has confirmed.</summary>
     public IReadOnlyDictionary<string, long>? Epochs { get; init; }
 
-    /// <summary>False for proxies that know neither a standby nor the spread by domain.</summary>
+    /// <summary>Only written: without it, a proxy of 1.2.0 holds back a change of spread.</summary>
     public bool KnowsSpreads { get; init; }
 
     /// <summary>

@@ -149,8 +149,7 @@ internal sealed class PlaceCoordinator(
         _standings[store.Id].Unconfirmed = unconfirmed.ConvertAll(proxy => proxy with { IsOverdue = IsOverdue(proxy) });
         scene = WithMajority(scene with { Members = epochs }, store.Id, roster);
         var missing = roster.Entries.Where(entry => entry is { IsRunning: true, Member: null }).Select(entry => entry.Node).ToList();
-        var older = missing.Concat(roster.Entries.Where(entry => entry.Member is { KnowsSpreads: false }).Select(entry => entry.Node)).ToList();
-        scene = scene with { HasOlderProxies = older.Count > 0 };
+        scene = scene with { HasMissingProxies = missing.Count > 0 };
 
         // A first table that leaves all users on one server agrees with the proxies that know only this server.
         var staysOnOne = store.Spread == ServerSpread.Standby || (store.Spread == ServerSpread.Domain && store.FirstServer is not null);
@@ -165,8 +164,8 @@ internal sealed class PlaceCoordinator(
             return null;
         }
 
-        _missing = known is not null && known.Table.Spread != store.Spread && older.Count > 0
-            ? $"servers: {store.Id}: the new spread waits until these proxies are upgraded: {string.Join(", ", older)}" : null;
+        _missing = known is not null && known.Table.Spread != store.Spread && missing.Count > 0
+            ? $"servers: {store.Id}: the new spread waits until these proxies take part: {string.Join(", ", missing)}" : null;
         var step = PlaceMachine.Next(scene);
         switch (step.Kind)
         {

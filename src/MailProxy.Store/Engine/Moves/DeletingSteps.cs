@@ -7,8 +7,8 @@ internal sealed class DeletingSteps(StoreParts parts, string store)
     private readonly PreparedGates _prepared = new(parts.Time);
 
     /// <param name="request">Null if the request brings no proof.</param>
-    public Task<DeletionResult> PurgeAsync(string user, string move, DeletionRequest? request, CancellationToken stop) =>
-        RunAsync(user, view => PurgeAsync(view, move, request, stop), stop);
+    public Task<DeletionResult> PurgeAsync(string user, DeletionRequest request, CancellationToken stop) =>
+        RunAsync(user, view => PurgeAsync(view, request, stop), stop);
 
     /// <param name="only">If not null, the copy stays unless this is still its record.</param>
     public Task<DeletionResult> DropAsync(string user, string move, LiveMail source, StageRecord? only, CancellationToken stop) =>
@@ -42,17 +42,17 @@ internal sealed class DeletingSteps(StoreParts parts, string store)
         }
     }
 
-    private async Task<DeletionResult> PurgeAsync(UserCopyView view, string move, DeletionRequest? request, CancellationToken stop)
+    private async Task<DeletionResult> PurgeAsync(UserCopyView view, DeletionRequest request, CancellationToken stop)
     {
         var user = view.Own.Name;
-        var terms = DeletionCases.OfPurge(ChangeMoves.FenceToPurge(user, view.Record, move), request);
+        var terms = DeletionCases.OfPurge(ChangeMoves.FenceToPurge(user, view.Record, request.Move), request);
         var gate = new DeletionGate(user, _disk);
-        if (request is { IsDryRun: true })
+        if (request.IsDryRun)
         {
             return gate.Foretell(view.ListOwn(), request.Live, terms, stop);
         }
 
-        var clearance = await gate.ClearAsync(view.ListOwn(), request?.Live ?? DeletionCases.NoProof, terms, stop);
+        var clearance = await gate.ClearAsync(view.ListOwn(), request.Live, terms, stop);
         await view.CommitAsync(group => ChangeMoves.Purge(group, view.Own, clearance), stop);
         return clearance.Result;
     }
@@ -120,7 +120,7 @@ internal sealed class DeletingSteps(StoreParts parts, string store)
         }
         finally
         {
-            // Also after a failure: an older command gives up after a minute, and its next request goes on from here.
+            // Also after a failure: the next request goes on from here.
             _prepared.Put(user, move, gate);
         }
     }

@@ -6,10 +6,10 @@ internal static class DeletionCases
     /// <summary>The proof of a request that brings none. With it, all is set aside as unexplained.</summary>
     public static LiveMail NoProof { get; } = new("", [], []);
 
-    public static DeletionTerms OfPurge(ForwardingRecord fence, DeletionRequest? request) => new(
-        IsInDoubt: !WasAllCopied(fence) || request is null || request.IsInDoubt,
-        RefusesParted: request is not null,
-        IsLiveForeign: request?.Live.Run is null);
+    public static DeletionTerms OfPurge(ForwardingRecord fence, DeletionRequest request) => new(
+        IsInDoubt: !WasAllCopied(fence) || request.IsInDoubt,
+        RefusesParted: true,
+        IsLiveForeign: request.Live.Run is null);
 
     public static DeletionTerms OfDrop(StageRecord stage, LiveMail source) => new(
         IsInDoubt: source.IsOldCopy || stage.Run != source.Run,

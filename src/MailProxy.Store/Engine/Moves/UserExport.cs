@@ -42,8 +42,7 @@ internal sealed class UserExport(StoreParts parts, string user)
         var isLast = true;
         foreach (var entry in state.Snapshot.Messages)
         {
-            // Stores up to commit e2ebe377 begin with since=1, which is also the mod-sequence of mail from a server without any.
-            if (entry.Uid <= after || (entry.ModSeq <= since && since > 1))
+            if (entry.Uid <= after || (since > 0 && entry.ModSeq <= since))
             {
                 continue;
             }

@@ -67,30 +67,9 @@ public sealed class PostgresOptions
 
         if (PasswordFile.Length > 0)
         {
-            // Blanks at the end of the line belong to the password only if the server accepts them.
-            settings.Password = SecretFile.Line(PasswordFile);
-            if (SecretFile.Password(PasswordFile) is var usual && usual != settings.Password && RefusesPassword(settings))
-            {
-                settings.Password = usual;
-            }
+            settings.Password = SecretFile.Password(PasswordFile);
         }
 
         return new NpgsqlDataSourceBuilder(settings.ConnectionString).Build();
-    }
-
-    private static bool RefusesPassword(NpgsqlConnectionStringBuilder settings)
-    {
-        try
-        {
-            using var source = new NpgsqlDataSourceBuilder(settings.ConnectionString).Build();
-            source.OpenConnection().Dispose();
-            return false;
-        }
-        catch (NpgsqlException error)
-        {
-            // With several hosts, the error contains the errors of all hosts.
-            Exception?[] causes = error.InnerException is AggregateException all ? [.. all.InnerExceptions] : [error, error.InnerException];
-            return causes.Any(cause => cause is PostgresException { SqlState: PostgresErrorCodes.InvalidPassword });
-        }
     }
 }

@@ -32,8 +32,5 @@ public sealed record ExportedMessage(
 /// </summary>
 /// <param name="Copies">The deliveries, sorted by digest.</param>
 /// <param name="IsLast">True if this is the last page.</param>
-/// <param name="Now">
-/// The current time by the source store's clock, in seconds since 1970. Null if the source store runs an older version, which also ignores "since" in the
-/// query.
-/// </param>
-public sealed record ExportDeliveries(IReadOnlyList<RecentDelivery> Copies, bool IsLast, long? Now = null);
+/// <param name="Now">The current time by the source store's clock, in seconds since 1970.</param>
+public sealed record ExportDeliveries(IReadOnlyList<RecentDelivery> Copies, bool IsLast, long Now);
