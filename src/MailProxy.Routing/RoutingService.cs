@@ -30,7 +30,7 @@ public sealed class RoutingService : IRoutingSource
     /// <exception cref="ConsulException">The address of Consul is not valid. To avoid this exception, call <see cref="ConsulOptions.Validate"/>
     /// first.</exception>
     public RoutingService(ConsulOptions options, ILoggerFactory loggers, TimeProvider time)
-        : this(options, new ConsulClient(options, time), loggers, time, Random.Shared, new WatchOptions { Wait = options.WaitTime })
+        : this(options, ConsulClients.Create(options, time), loggers, time, Random.Shared, new WatchOptions { Wait = options.WaitTime })
     {
     }
 
@@ -207,9 +207,9 @@ public sealed class RoutingService : IRoutingSource
         _lastGood?.Seed();
         _places.Start();
         _membership?.Start();
-        if (_membership is not null && _consul is ConsulClient client)
+        if (_membership is not null)
         {
-            _loop.Run(() => new LeaderWatch(client, _time).RunAsync(_loop.Token));
+            _loop.Run(() => new LeaderWatch(_consul, _time).RunAsync(_loop.Token));
         }
 
         _loop.Start(() => Task.WhenAll(

@@ -26,7 +26,7 @@ internal sealed class MoveRig : IAsyncDisposable
     private readonly SimulatedDirectory _directory = new();
     private readonly Dictionary<string, Action> _atSteps = [];
     private readonly EmbeddedConsulAgent _agent;
-    private readonly ConsulClient _client;
+    private readonly IConsulClient _client;
     private readonly MoveLedger _ledger;
 
     private MoveRig(EmbeddedConsulAgent agent, MoveClock clock, Kind from, Kind to)
@@ -35,7 +35,7 @@ internal sealed class MoveRig : IAsyncDisposable
         Clock = clock;
         ConsulLine = new(agent);
         Consul = new() { Address = agent.Address, Network = ConsulLine };
-        _client = new(Consul, TimeProvider.System);
+        _client = ConsulClients.Create(Consul, TimeProvider.System);
         _ledger = new(Consul, TimeProvider.System);
         Network = new(clock);
         Old = Create(from, "old");

@@ -158,7 +158,7 @@ public sealed class ConsulProblemsTests : IAsyncLifetime
         await PutAsync("users/bob@example.org", "store-1");
         await LoadAsync();
         routing.Pins.BeforeRemoval(_ => throw new InsufficientMemoryException());
-        using var client = new ConsulClient(_consul, TimeProvider.System);
+        using var client = ConsulClients.Create(_consul, TimeProvider.System);
         await client.Kv.DeleteAsync($"{_consul.Prefix}/users/bob@example.org", None);
         await Eventually.TrueAsync(() => _proxy.Kinds() == "proxy_out_of_memory", _proxy.Kinds);
 
@@ -187,7 +187,7 @@ public sealed class ConsulProblemsTests : IAsyncLifetime
 
     private async Task PutAsync(string key, string value)
     {
-        using var client = new ConsulClient(_consul, TimeProvider.System);
+        using var client = ConsulClients.Create(_consul, TimeProvider.System);
         await client.Kv.PutAsync($"{_consul.Prefix}/{key}", Encoding.UTF8.GetBytes(value), None);
     }
 

@@ -15,7 +15,7 @@ internal sealed class AcmeStorage : IDisposable
     private const int TagOctets = 16;
     private const int HeadOctets = 1 + NonceOctets + TagOctets;
 
-    private readonly ConsulClient? _consul;
+    private readonly IConsulClient? _consul;
     private readonly string _key;
     private readonly string _file;
     private readonly byte[] _secret;
@@ -28,7 +28,7 @@ internal sealed class AcmeStorage : IDisposable
         var (material, problem) = KeyFile.Read(node.Acme.KeyFile);
         _secret = HKDF.DeriveKey(HashAlgorithmName.SHA256, material ?? throw new IOException(problem), 32, info: "MailProxy ACME"u8.ToArray());
         (_key, _file) = ($"{node.Consul?.Prefix}/acme/{id}", Path.Combine(node.Acme.Folder, id));
-        _consul = node.Consul is null ? null : new ConsulClient(node.Consul, time);
+        _consul = node.Consul is null ? null : ConsulClients.Create(node.Consul, time);
     }
 
     /// <summary>Returns the local copy of the state. A copy that is missing or cannot be read counts as an empty state.</summary>

@@ -8,7 +8,7 @@ internal sealed class RetryingConsul(IConsulClient client, string prefix, TimePr
 
     /// <exception cref="ConsulException">The address of Consul is not valid.</exception>
     public RetryingConsul(ConsulOptions options, TimeProvider time)
-        : this(new ConsulClient(options, time), options.Prefix, time)
+        : this(ConsulClients.Create(options, time), options.Prefix, time)
     {
     }
 

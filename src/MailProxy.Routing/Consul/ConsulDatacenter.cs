@@ -26,7 +26,7 @@ public static class ConsulDatacenter
 
         var own = ConsulEnvironment.Apply(options, _ => null);
         own.Datacenter = "";
-        using var consul = new ConsulClient(own, handler, time);
+        using var consul = ConsulClients.Create(own, handler, time);
         string? name;
         try
         {

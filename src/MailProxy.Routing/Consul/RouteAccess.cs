@@ -7,7 +7,7 @@ public static class RouteAccess
     public static async Task RequireAsync(ConsulOptions options, TimeProvider time, CancellationToken stop)
     {
         const string AnyName = "any";
-        using var client = new ConsulClient(options, time);
+        using var client = ConsulClients.Create(options, time);
         var keys = new ConsulKeys(options.Prefix);
         foreach (var key in new[] { keys.Pin(AnyName), keys.Domains + AnyName, keys.StoreState(AnyName), keys.Slots })
         {

@@ -88,7 +88,7 @@ public sealed class StoreIdentityTests : IAsyncLifetime
         registration.Start();
 
         await Assert.ThrowsAsync<StoreNameTakenException>(() => registration.RegisteredAsync(Stop));
-        using var consul = new ConsulClient(config.Consul, TimeProvider.System);
+        using var consul = ConsulClients.Create(config.Consul, TimeProvider.System);
         Assert.Empty((await consul.Health.ServiceAsync("mail-store", default, Stop)).Value);
     }
 
@@ -235,7 +235,7 @@ public sealed class StoreIdentityTests : IAsyncLifetime
 
     private async Task WriteAsync(string value, string key = Key)
     {
-        using var consul = new ConsulClient(Config("any").Consul, TimeProvider.System);
+        using var consul = ConsulClients.Create(Config("any").Consul, TimeProvider.System);
         await consul.Kv.PutAsync(key, System.Text.Encoding.UTF8.GetBytes(value), Stop);
     }
 }

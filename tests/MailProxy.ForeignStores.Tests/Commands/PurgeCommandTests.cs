@@ -145,7 +145,7 @@ public sealed class PurgeCommandTests
     public async Task A_purge_stops_if_the_route_changes_or_its_lock_is_lost(Kind kind)
     {
         await using var rig = await MovedAsync(kind);
-        using var client = new ConsulClient(rig.Consul, TimeProvider.System);
+        using var client = ConsulClients.Create(rig.Consul, TimeProvider.System);
 
         rig.Network.Before("old ", () => Now(() => client.Kv.DeleteTreeAsync("mailproxy/moves/", Stop)));
         Assert.Contains("lost its lock", await rig.FailAsync(Purge));

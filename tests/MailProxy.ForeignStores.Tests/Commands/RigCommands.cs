@@ -22,7 +22,7 @@ internal static class RigCommands
     /// <summary>Returns the keys of a folder in Consul, in the form that <see cref="MoveRig.PutAsync"/> takes.</summary>
     public static async Task<Dictionary<string, string>> ExportAsync(this MoveRig rig, string folder)
     {
-        using var client = new ConsulClient(rig.Consul, TimeProvider.System);
+        using var client = ConsulClients.Create(rig.Consul, TimeProvider.System);
         var pairs = await client.Kv.ListAsync($"{rig.Consul.Prefix}/{folder}/", default, Stop);
         return pairs.Value.ToDictionary(pair => pair.Key[(rig.Consul.Prefix.Length + 1)..], pair => Encoding.UTF8.GetString(pair.Value ?? []));
     }

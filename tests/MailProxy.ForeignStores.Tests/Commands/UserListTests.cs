@@ -232,13 +232,13 @@ public sealed class UserListTests : IDisposable
 
     private static async Task DeleteDomainAsync(MoveRig rig)
     {
-        using var client = new ConsulClient(rig.Consul, TimeProvider.System);
+        using var client = ConsulClients.Create(rig.Consul, TimeProvider.System);
         await client.Kv.DeleteAsync($"{rig.Consul.Prefix}/domains/example.org", Stop);
     }
 
     private static async Task<string> RoutesAsync(MoveRig rig)
     {
-        using var client = new ConsulClient(rig.Consul, TimeProvider.System);
+        using var client = ConsulClients.Create(rig.Consul, TimeProvider.System);
         var pairs = (await client.Kv.ListAsync($"{rig.Consul.Prefix}/", default, Stop)).Value;
         return string.Join(' ', pairs.Where(pair => pair.Key.Split('/')[1] != "proxies").Select(pair => $"{pair.Key}@{pair.ModifyIndex}"));
     }

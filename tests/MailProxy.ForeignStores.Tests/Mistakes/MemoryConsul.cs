@@ -17,7 +17,7 @@ internal sealed class MemoryConsul(EmbeddedConsulAgent agent, TimeProvider time)
     public async Task RegisterAsync(IEnumerable<MemoryStore> stores)
     {
         var options = new ConsulOptions { Address = agent.Address, Network = this };
-        using var client = new ConsulClient(options, time);
+        using var client = ConsulClients.Create(options, time);
         _proxySession = await client.Session.CreateAsync(new() { Name = "proxy" }, default);
         var report = $$"""{"applied":{{long.MaxValue}},"slots":{{long.MaxValue}},"admin":"{{agent.Address}}"}""";
         await client.Kv.AcquireAsync($"{Prefix}proxies/proxy", Encoding.UTF8.GetBytes(report), _proxySession, default);

@@ -93,7 +93,7 @@ internal sealed class ConsulProcess : IAsyncDisposable
     {
         string[] command = [.. Within, _binary, "agent", "-config-file", _config, .. Arguments];
         _process = new WatchedProcess(new ProcessStartInfo(command[0], command[1..]));
-        using var consul = new ConsulClient(Options, TimeProvider.System);
+        using var consul = ConsulClients.Create(Options, TimeProvider.System);
         await _process.ReadyAsync(() => IsReadyAsync(consul));
     }
 
@@ -104,7 +104,7 @@ internal sealed class ConsulProcess : IAsyncDisposable
         && process.CountOf("(*Client).monitorACLMode") > 0;
 
     // Checks readiness by creating a Consul session. That works only if there is a leader and this node is registered.
-    private static async Task<bool> IsReadyAsync(ConsulClient consul)
+    private static async Task<bool> IsReadyAsync(IConsulClient consul)
     {
         try
         {

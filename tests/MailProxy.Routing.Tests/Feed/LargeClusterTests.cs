@@ -38,7 +38,7 @@ public sealed class LargeClusterTests
     {
         using var server = new System.Net.Sockets.TcpListener(IPAddress.Loopback, 0);
         server.Start();
-        using var consul = new ConsulClient(new ConsulOptions { Address = server.LocalEndpoint.ToString()! }, TimeProvider.System);
+        using var consul = ConsulClients.Create(new ConsulOptions { Address = server.LocalEndpoint.ToString()! }, TimeProvider.System);
         var asking = consul.Kv.KeysAsync("k/", default, default);
         using (var connection = await server.AcceptTcpClientAsync())
         {

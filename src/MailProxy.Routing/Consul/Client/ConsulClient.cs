@@ -4,13 +4,6 @@ public sealed class ConsulClient : IConsulClient
 {
     private readonly ConsulHttp _http;
 
-    /// <summary>Creates a client for the Consul agent whose address is in the options or in Consul's environment variables.</summary>
-    /// <exception cref="ConsulException">The address of Consul is not valid, or the CA file cannot be used.</exception>
-    public ConsulClient(ConsulOptions options, TimeProvider time)
-        : this(ConsulEnvironment.Apply(options, Environment.GetEnvironmentVariable), options.Network, time)
-    {
-    }
-
     internal ConsulClient(ConsulOptions options, HttpMessageHandler? handler, TimeProvider time)
     {
         if (!ConsulAddress.TryParse(options.Address, out var address, out var problem))
@@ -18,13 +11,16 @@ public sealed class ConsulClient : IConsulClient
             throw new ConsulException(ConsulFault.Permanent, $"Consul's address: {problem}");
         }
 
-        _http = new ConsulHttp(handler ?? ConsulTlsFiles.CreateHandler(address, options, time), address, options, new ConsulToken(options), time);
+        var network = new Transport.Tls.AbsoluteNames(handler ?? ConsulTlsFiles.CreateHandler(address, options, time));
+        _http = new ConsulHttp(new ConsulRequestHandler(network, options, time), address, time);
         var txn = new TxnEndpoint(_http, options);
         (Txn, Kv) = (txn, new KvEndpoint(_http, txn));
         Health = new HealthEndpoint(_http);
         Agent = new AgentEndpoint(_http);
         Session = new SessionEndpoint(_http);
         Status = new StatusEndpoint(_http);
+        Acl = new AclEndpoint(_http);
+        Catalog = new CatalogEndpoint(_http);
     }
 
     public string Address => _http.Address;
@@ -41,7 +37,11 @@ public sealed class ConsulClient : IConsulClient
 
     public IConsulStatus Status { get; }
 
-    internal ConsulHttp Http => _http;
+    public IConsulAcl Acl { get; }
+
+    public IConsulCatalog Catalog { get; }
+
+    public Task RestartQueriesAsync() => _http.RestartQueriesAsync();
 
     public void Dispose() => _http.Dispose();
 }

@@ -2,18 +2,10 @@ using System.Net.Http.Headers;
 
 namespace MailProxy.Routing.Consul.Client;
 
-/// <summary>Sends requests to Consul and reads the answers. Limits the size of each answer and the time to wait for it.</summary>
-internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress address, ConsulOptions options, ConsulToken token, TimeProvider time) : IDisposable
+/// <summary>Sends requests to Consul and reads the answers. The handler adds the token and the limits.</summary>
+internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress address, TimeProvider time) : IDisposable
 {
-    // 64 MiB is enough to list several hundred thousand pins. A pin is a Consul key that assigns one user to a store.
-    private const long MaxAnswerBytes = 64 * 1024 * 1024;
-
-    private readonly HttpClient _http = new(new Transport.Tls.AbsoluteNames(handler))
-    {
-        BaseAddress = address.BaseUri,
-        Timeout = Timeout.InfiniteTimeSpan,
-        MaxResponseContentBufferSize = MaxAnswerBytes,
-    };
+    private readonly HttpClient _http = new(handler) { BaseAddress = address.BaseUri, Timeout = Timeout.InfiniteTimeSpan };
 
     // A query that is sent again waits at least this long, so that it can end without a change.
     private static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1);
@@ -70,21 +62,13 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
             parameters.Add("consistent");
         }
 
-        var timeout = options.RequestTimeout;
         if (query.Index > 0)
         {
             parameters.Add(string.Create(CultureInfo.InvariantCulture, $"index={query.Index}&wait={(long)query.Wait.TotalMilliseconds}ms"));
-
-            // Consul lengthens the requested wait by a random amount, up to one sixteenth.
-            timeout += query.Wait + (query.Wait / 16);
         }
 
-        return SendAsync(HttpMethod.Get, path, string.Join('&', parameters), null, timeout, cancellationToken);
+        return SendAsync(HttpMethod.Get, path, string.Join('&', parameters), null, cancellationToken);
     }
-
-    /// <summary>Sends a write request, or a read request that does not wait for a change.</summary>
-    public Task<ConsulReply> SendAsync(HttpMethod method, string path, string parameters, ReadOnlyMemory<byte>? body, CancellationToken cancellationToken) =>
-        SendAsync(method, path, parameters, body, options.RequestTimeout, cancellationToken);
 
     public void Dispose()
     {
@@ -92,56 +76,41 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
         _restart.Dispose();
     }
 
-    private async Task<ConsulReply> SendAsync(
-        HttpMethod method, string path, string parameters, ReadOnlyMemory<byte>? body, TimeSpan timeout, CancellationToken cancellationToken)
+    /// <summary>Sends a write request, or a read request that does not wait for a change.</summary>
+    public async Task<ConsulReply> SendAsync(
+        HttpMethod method, string path, string parameters, ReadOnlyMemory<byte>? body, CancellationToken cancellationToken)
     {
         var what = $"{method} {Address}/v1/{path}";
-        using var request = new HttpRequestMessage(method, "/v1/" + path + QueryString(path, parameters));
-        if (options.HttpAuth.Length != 0)
-        {
-            request.Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(options.HttpAuth)));
-        }
-
-        if (token.Read() is { } secret)
-        {
-            request.Headers.TryAddWithoutValidation("X-Consul-Token", secret);
-        }
-
+        using var request = new HttpRequestMessage(method, "/v1/" + path + (parameters.Length == 0 ? "" : "?" + parameters));
         if (body is { } content)
         {
             request.Content = new ReadOnlyMemoryContent(content);
         }
 
-        using var limit = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        var isFiltered = ConsulRequestHandler.WatchAclFilter();
         try
         {
-            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseContentRead, either.Token);
-            var bytes = await response.Content.ReadAsByteArrayAsync(either.Token);
-            if ((int)response.StatusCode is 401 or 403)
-            {
-                token.Forget();
-            }
-
+            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseContentRead, cancellationToken);
+            var bytes = await response.Content.ReadAsByteArrayAsync(cancellationToken);
             var index = Header(response.Headers, "X-Consul-Index");
             return new ConsulReply(what, (int)response.StatusCode, bytes, ParseIndex(index), Header(response.Headers, "X-Consul-KnownLeader") != "false")
             {
                 Rule = MissingRule.Of(
                     method, path,
                     isList: parameters.StartsWith("recurse", StringComparison.Ordinal) || parameters.StartsWith("keys", StringComparison.Ordinal)),
-                IsFiltered = Header(response.Headers, "X-Consul-Results-Filtered-By-ACLs") == "true",
+                IsFiltered = isFiltered.Value,
             };
         }
-        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception e) when (e is TimeoutException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            var silence = $"no answer within {timeout.TotalSeconds:0.#} s";
-            throw new ConsulException(ConsulFault.Timeout, $"{what}: {silence}", 0, e) { Silence = silence };
+            throw new ConsulException(ConsulFault.Timeout, $"{what}: {e.Message}", 0, e) { Silence = e.Message };
         }
         catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
         {
             throw new ConsulException(
                 ConsulFault.Temporary,
-                $"{what}: the answer is larger than {MaxAnswerBytes / 1024 / 1024} MiB. If these are pins, delete some (docs/pins.md)", 0, e)
+                $"{what}: the answer is larger than {ConsulRequestHandler.MaxAnswerBytes / 1024 / 1024} MiB. If these are pins, delete some (docs/pins.md)",
+                0, e)
             {
                 IsTooLarge = true,
             };
@@ -151,20 +120,6 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
             var silence = (e.InnerException ?? e).Message;
             throw new ConsulException(ConsulFault.Unreachable, $"{what}: {silence}", 0, e) { Silence = silence };
         }
-    }
-
-    // The agent's own endpoints (/v1/agent) do not accept the datacenter parameter.
-    private string QueryString(string path, string parameters)
-    {
-        string[] all =
-        [
-            parameters,
-            options.Datacenter.Length == 0 || path.StartsWith("agent/", StringComparison.Ordinal) ? "" : "dc=" + Uri.EscapeDataString(options.Datacenter),
-            options.Namespace.Length == 0 ? "" : "ns=" + Uri.EscapeDataString(options.Namespace),
-            options.Partition.Length == 0 ? "" : "partition=" + Uri.EscapeDataString(options.Partition),
-        ];
-        var text = string.Join('&', all.Where(one => one.Length != 0));
-        return text.Length == 0 ? "" : "?" + text;
     }
 
     private static string? Header(HttpResponseHeaders headers, string name) => headers.TryGetValues(name, out var values) ? values.FirstOrDefault() : null;

@@ -9,4 +9,10 @@ internal sealed class HealthEndpoint(ConsulHttp http) : IConsulHealth
         var found = reply.Require().Json(ConsulJson.Default.ListServiceHealth);
         return new ConsulAnswer<IReadOnlyList<ServiceHealth>>(found, reply.Index, found.Count != 0, reply.KnownLeader) { IsFiltered = reply.IsFiltered };
     }
+
+    public async Task<IReadOnlyList<HealthCheck>> NodeAsync(string node, CancellationToken cancellationToken)
+    {
+        var reply = await http.ReadAsync("health/node/" + ConsulKey.Escape(node), "", default, cancellationToken);
+        return reply.RequireOrNotFound()?.Json(ConsulJson.Default.ListHealthCheck) ?? [];
+    }
 }

@@ -19,4 +19,11 @@ public interface IConsulClient : IDisposable
     IConsulTxn Txn { get; }
 
     IConsulStatus Status { get; }
+
+    IConsulAcl Acl { get; }
+
+    IConsulCatalog Catalog { get; }
+
+    /// <summary>Sends the blocking queries that are under way again. Their callers notice nothing.</summary>
+    Task RestartQueriesAsync();
 }

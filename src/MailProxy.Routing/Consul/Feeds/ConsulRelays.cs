@@ -20,7 +20,7 @@ public sealed class ConsulRelays : IRelayPool, IWatchSource<IReadOnlyList<Servic
     /// <exception cref="ConsulException">The address of Consul is not valid. To avoid this exception, call <see cref="ConsulOptions.Validate"/>
     /// first.</exception>
     public ConsulRelays(string service, ConsulOptions options, ILoggerFactory loggers, TimeProvider time)
-        : this(service, new ConsulClient(options, time), new WatchOptions { Wait = options.WaitTime }, loggers.CreateLogger("MailProxy.Routing"), time,
+        : this(service, ConsulClients.Create(options, time), new WatchOptions { Wait = options.WaitTime }, loggers.CreateLogger("MailProxy.Routing"), time,
             Random.Shared)
     {
     }

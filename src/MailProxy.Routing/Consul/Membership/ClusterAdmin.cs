@@ -11,7 +11,7 @@ public sealed class ClusterAdmin : IDisposable
 
     /// <exception cref="ConsulException">The address of Consul is not valid.</exception>
     public ClusterAdmin(ConsulOptions options, TimeProvider time)
-        : this(new ConsulClient(options, time), options.Prefix, options.StoreServiceName)
+        : this(ConsulClients.Create(options, time), options.Prefix, options.StoreServiceName)
     {
     }
 

@@ -5,7 +5,7 @@ namespace MailProxy.Routing.Consul.Registration;
 /// <summary>The Consul key with the id of the data folder from which a reference store serves.</summary>
 public sealed class IdentityKey(ConsulOptions consul, string store, TimeProvider time) : IDisposable
 {
-    private readonly ConsulClient _client = new(consul, time);
+    private readonly IConsulClient _client = ConsulClients.Create(consul, time);
 
     public string Name { get; } = new ConsulKeys(consul.Prefix).Identity(store);
 

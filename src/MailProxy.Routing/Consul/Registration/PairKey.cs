@@ -5,7 +5,7 @@ namespace MailProxy.Routing.Consul.Registration;
 /// <summary>The Consul key that says which node of a store's active/standby pair is the active one.</summary>
 public sealed class PairKey(ConsulOptions consul, string store, TimeProvider time) : IDisposable
 {
-    private readonly ConsulClient _client = new(consul, time);
+    private readonly IConsulClient _client = ConsulClients.Create(consul, time);
     private readonly string _key = new ConsulKeys(consul.Prefix).Pair(store);
 
     /// <summary>Reads the value and its ModifyIndex from Consul's leader (a consistent read). Returns null if the key does not exist.</summary>

@@ -13,7 +13,7 @@ public sealed class ProxyRegistration : IAsyncDisposable
     /// <summary>Prepares the registration with the Consul agent whose address is in the options or in Consul's environment variables.</summary>
     /// <exception cref="ArgumentException">The node id cannot be used.</exception>
     public ProxyRegistration(ConsulOptions consul, ProxyRegistrationOptions options, ILoggerFactory loggers, TimeProvider time)
-        : this(new ConsulClient(consul, time), options, loggers, time, Random.Shared)
+        : this(ConsulClients.Create(consul, time), options, loggers, time, Random.Shared)
     {
     }
 

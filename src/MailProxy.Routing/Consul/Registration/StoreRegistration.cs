@@ -21,7 +21,7 @@ public sealed class StoreRegistration : IAsyncDisposable
     /// <summary>Prepares the registration with the Consul agent whose address is in the options or in Consul's environment variables.</summary>
     /// <exception cref="ArgumentException">The store id, the address, a port or the TTL is not valid.</exception>
     public StoreRegistration(ConsulOptions consul, StoreRegistrationOptions options, ILoggerFactory loggers, TimeProvider time)
-        : this(new ConsulClient(consul, time), consul.StoreServiceName, options, new GreetingProbe(options.Listening), loggers, time, Random.Shared)
+        : this(ConsulClients.Create(consul, time), consul.StoreServiceName, options, new GreetingProbe(options.Listening), loggers, time, Random.Shared)
     {
     }
 
@@ -46,7 +46,7 @@ public sealed class StoreRegistration : IAsyncDisposable
     /// <param name="options">The store's registration. Ports that are not known yet may be 0.</param>
     public static async Task RequireNameAsync(ConsulOptions consul, StoreRegistrationOptions options, CancellationToken cancellationToken)
     {
-        using var client = new ConsulClient(consul, TimeProvider.System);
+        using var client = ConsulClients.Create(consul, TimeProvider.System);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(NamePatience);
         try

@@ -4,7 +4,7 @@ namespace MailProxy.Routing.Consul.Watch;
 /// Restarts the blocking queries when Consul's servers have changed. An agent that has passed a query on to a server whose machine
 /// then vanishes waits for it until the query's timeout, and the proxy would miss all changes meanwhile.
 /// </summary>
-internal sealed class LeaderWatch(ConsulClient consul, TimeProvider time)
+internal sealed class LeaderWatch(IConsulClient consul, TimeProvider time)
 {
     // Also the timeout of a request, so a new leader is noticed within twice this time.
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(2);
@@ -29,7 +29,7 @@ internal sealed class LeaderWatch(ConsulClient consul, TimeProvider time)
         _leader = await AskAsync(stop);
         if (before is not null && _leader.Length > 0 && _leader != before)
         {
-            await consul.Http.RestartQueriesAsync();
+            await consul.RestartQueriesAsync();
         }
     }
 

@@ -26,8 +26,8 @@ internal sealed class ConsulSetup(ClusterFile cluster, TimeSpan patience, TextWr
         }
 
         var options = await FindServerAsync(output, secrets, stop);
-        using var consul = new ConsulClient(options, time);
-        var acl = new ConsulAcl(consul);
+        using var consul = ConsulClients.Create(options, time);
+        var acl = consul.Acl;
         var present = await acl.ListTokensAsync(stop);
         var unused = present.ExceptBy(wanted.Select(token => token.AccessorId), token => token.Key)
             .Where(token => token.Value.Split('/') is [Mark, _, _]).ToLookup(token => token.Value.Split('/')[1], token => token.Key);
@@ -56,7 +56,7 @@ internal sealed class ConsulSetup(ClusterFile cluster, TimeSpan patience, TextWr
         return new(accessor.ToString(), secret, $"{Mark}/{machine.Name}/{purpose}", [new(ConsulFiles.PolicyOf(machine, purpose).Name)]);
     }
 
-    private async Task WritePoliciesAsync(ConsulAcl acl, CancellationToken stop)
+    private async Task WritePoliciesAsync(IConsulAcl acl, CancellationToken stop)
     {
         var policies = cluster.Machines.SelectMany(ConsulFiles.PurposesOf, ConsulFiles.PolicyOf).DistinctBy(policy => policy.Name).ToList();
         var written = 0;
@@ -68,7 +68,7 @@ internal sealed class ConsulSetup(ClusterFile cluster, TimeSpan patience, TextWr
         report.WriteLine($"Policies: {written} written, {policies.Count - written} unchanged.");
     }
 
-    private async Task RevokeAsync(ConsulAcl acl, ILookup<string, string> unused, IReadOnlyList<string> revoked, CancellationToken stop)
+    private async Task RevokeAsync(IConsulAcl acl, ILookup<string, string> unused, IReadOnlyList<string> revoked, CancellationToken stop)
     {
         foreach (var tokens in unused)
         {
@@ -105,8 +105,8 @@ internal sealed class ConsulSetup(ClusterFile cluster, TimeSpan patience, TextWr
             try
             {
                 // A new Consul knows the management token only after its first election.
-                using var consul = new ConsulClient(options, time);
-                await new ConsulAcl(consul).ListTokensAsync(stop);
+                using var consul = ConsulClients.Create(options, time);
+                await consul.Acl.ListTokensAsync(stop);
                 return options;
             }
             catch (ConsulException exception)

@@ -8,7 +8,7 @@ internal static class ConsulTrial
 {
     public static async Task<bool> ReachesAsync(ConsulOptions options, TrialReport report)
     {
-        using var consul = new ConsulClient(options, TimeProvider.System);
+        using var consul = ConsulClients.Create(options, TimeProvider.System);
         return await report.TryAsync(
             $"Consul at {consul.Address}",
             "Start the agent that Consul:Address names, and more than half of Consul's servers. The agent needs their ports 8300 and 8301.",
@@ -21,11 +21,11 @@ internal static class ConsulTrial
         ConsulOptions options, string setting, IReadOnlyList<ConsulRule> rules, TrialReport report)
     {
         var what = $"the rights of the token in {setting}";
-        using var consul = new ConsulClient(options, TimeProvider.System);
+        using var consul = ConsulClients.Create(options, TimeProvider.System);
         IReadOnlyList<ConsulRule>? missing;
         try
         {
-            missing = await new ConsulAcl(consul).FindMissingAsync(rules, report.Stop);
+            missing = await consul.Acl.FindMissingAsync(rules, report.Stop);
         }
         catch (ConsulException exception)
         {

@@ -12,8 +12,8 @@ internal sealed class ServerRegistrar : IDisposable
 
     private readonly ClusterView _cluster;
     private readonly TextWriter _output;
-    private readonly ConsulClient _consul;
-    private readonly ConsulClient? _agent;
+    private readonly IConsulClient _consul;
+    private readonly IConsulClient? _agent;
     private readonly StoreCatalog _catalog;
     private readonly RemainingUses _uses;
 
@@ -27,8 +27,8 @@ internal sealed class ServerRegistrar : IDisposable
 
         var options = cluster.Settings.Consul;
         (_cluster, _output, _uses) = (cluster, output, new(cluster, output));
-        _agent = agent is null ? null : new(options.WithAddress(agent), cluster.Time);
-        _consul = new(options, cluster.Time);
+        _agent = agent is null ? null : ConsulClients.Create(options.WithAddress(agent), cluster.Time);
+        _consul = ConsulClients.Create(options, cluster.Time);
         _catalog = new(_consul, options.StoreServiceName);
     }
 

@@ -1,4 +1,4 @@
-namespace MailProxy.Routing.Consul.Setup;
+namespace MailProxy.Routing.Consul.Client;
 
 /// <summary>Like <see cref="ConsulJson"/>, for the requests that only commands send.</summary>
 [JsonSourceGenerationOptions(

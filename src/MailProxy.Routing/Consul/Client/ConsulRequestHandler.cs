@@ -1,0 +1,99 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Runtime.CompilerServices;
+using System.Web;
+
+namespace MailProxy.Routing.Consul.Client;
+
+/// <summary>
+/// What each request to Consul needs, whichever client has built it: the token, datacenter, namespace and partition, and the limits
+/// for the answer's time and size. Throws <see cref="TimeoutException"/> if the whole answer does not come in time.
+/// </summary>
+internal sealed class ConsulRequestHandler(HttpMessageHandler network, ConsulOptions options, TimeProvider time) : DelegatingHandler(network)
+{
+    // 64 MiB is enough to list several hundred thousand pins. A pin is a Consul key that assigns one user to a store.
+    public const long MaxAnswerBytes = 64 * 1024 * 1024;
+
+    private static readonly AsyncLocal<StrongBox<bool>?> Filtered = new();
+
+    private readonly ConsulToken _token = new(options);
+
+    /// <summary>
+    /// Call this in the async method that sends a request. The value becomes true if Consul has left out what the token may not read.
+    /// The caller needs no access to the answer's headers, which a package's client does not give.
+    /// </summary>
+    public static StrongBox<bool> WatchAclFilter() => Filtered.Value = new();
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var timeout = TimeoutOf(request.RequestUri!);
+        request.RequestUri = WithScope(request.RequestUri!);
+        Authorize(request.Headers);
+        using var limit = new CancellationTokenSource(timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            var response = await ReceiveAsync(request, either.Token);
+            if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
+            {
+                _token.Forget();
+            }
+
+            Filtered.Value?.Value = response.Headers.TryGetValues("X-Consul-Results-Filtered-By-ACLs", out var values) && values.Contains("true");
+            return response;
+        }
+        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new TimeoutException($"no answer within {timeout.TotalSeconds:0.#} s", e);
+        }
+    }
+
+    private async Task<HttpResponseMessage> ReceiveAsync(HttpRequestMessage request, CancellationToken stop)
+    {
+        var response = await base.SendAsync(request, stop);
+        try
+        {
+            await response.Content.LoadIntoBufferAsync(MaxAnswerBytes, stop);
+            return response;
+        }
+        catch
+        {
+            response.Dispose();
+            throw;
+        }
+    }
+
+    private void Authorize(HttpRequestHeaders headers)
+    {
+        if (options.HttpAuth.Length != 0)
+        {
+            headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(options.HttpAuth)));
+        }
+
+        if (_token.Read() is { } secret)
+        {
+            headers.TryAddWithoutValidation("X-Consul-Token", secret);
+        }
+    }
+
+    // A blocking query names its wait in milliseconds. Consul lengthens it by a random amount, up to one sixteenth.
+    private TimeSpan TimeoutOf(Uri uri)
+    {
+        if (HttpUtility.ParseQueryString(uri.Query)["wait"] is not [.. var number, 'm', 's'])
+        {
+            return options.RequestTimeout;
+        }
+
+        var wait = TimeSpan.FromMilliseconds(long.Parse(number, CultureInfo.InvariantCulture));
+        return options.RequestTimeout + wait + (wait / 16);
+    }
+
+    private Uri WithScope(Uri uri)
+    {
+        // The agent's own endpoints do not accept the datacenter parameter.
+        var isOfAgent = uri.AbsolutePath.StartsWith("/v1/agent/", StringComparison.Ordinal);
+        (string Name, string Value)[] scope = [("dc", isOfAgent ? "" : options.Datacenter), ("ns", options.Namespace), ("partition", options.Partition)];
+        var added = string.Join('&', scope.Where(one => one.Value.Length != 0).Select(one => $"{one.Name}={Uri.EscapeDataString(one.Value)}"));
+        return added.Length == 0 ? uri : new(uri.AbsoluteUri + (uri.Query.Length == 0 ? '?' : '&') + added);
+    }
+}
