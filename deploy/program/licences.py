@@ -46,7 +46,7 @@ def read(name: str, version: str, caches: list[pathlib.Path]) -> Package:
     metadata = xml.etree.ElementTree.parse(folder / f"{name.lower()}.nuspec").find("{*}metadata")
     named = metadata.find("{*}license[@type='expression']")
     licence = UNNAMED.get(name, "") if named is None else named.text
-    if not licence or not set(re.split(r" (?:AND|OR) ", licence)) <= ALLOWED:
+    if not any(set(choice.split(" AND ")) <= ALLOWED for choice in licence.split(" OR ")):
         raise SystemExit(f"{name} {version} has the licence '{licence}'. Read it, and if it allows the MIT licence for MailProxy, add it to licences.py.")
     files = sorted(file for file in folder.iterdir() if file.is_file() and re.match(r"licen[cs]e|notice|third-?party", file.name, re.IGNORECASE))
     holder = metadata.findtext("{*}copyright") or f"Copyright {metadata.findtext('{*}authors')}"

@@ -1,103 +1,70 @@
+using CsvHelper;
+using CsvHelper.Configuration;
+
 namespace MailProxy.Directory.Import;
 
-// field = *any / <"> *( any / <"> <"> ) <">        (a quoted field may contain separators and line ends)
-
-/// <summary>
-/// Splits a CSV file into rows. The file has the format of RFC 4180, or a variant that spreadsheets write. A comma, a semicolon or a tab separates fields. The
-/// first line may name the separator, for example <c>sep=;</c>.
-/// </summary>
+/// <summary>Reads CSV (RFC 4180). A comma, a semicolon or a tab separates fields. The first line may name the separator, as in <c>sep=;</c>.</summary>
 internal static class CsvTable
 {
-    private const string SeparatorLine = "sep=";
-
-    /// <summary>Returns the rows, each with the number of its first line, and with which fields were in quotation marks. Blank rows are left out.</summary>
-    /// <param name="unclosed">
-    /// The number of the line that begins a row with an unclosed quotation mark, or 0 if there is no such row. That row contains the whole rest of the file.
-    /// </param>
+    /// <summary>Returns the rows that are not blank.</summary>
+    /// <param name="trims">True to remove blanks around fields, outside of quotation marks.</param>
     /// <param name="sample">The line that shows the separator. Null for the first.</param>
-    public static List<(int Line, string[] Fields, bool[] Quoted)> Read(string text, out int unclosed, string? sample = null)
+    public static List<CsvRow> Read(IReadOnlyList<string> lines, bool trims, string? sample = null)
     {
-        unclosed = 0;
-        text = text.ReplaceLineEndings("\n");
-        var (at, line) = (0, 1);
-        var divider = DividerOf(sample ?? text);
-        if (text.StartsWith(SeparatorLine, StringComparison.OrdinalIgnoreCase) && text.Length > SeparatorLine.Length)
+        sample ??= lines.FirstOrDefault(line => !string.IsNullOrWhiteSpace(line), "");
+        var separator = ",;\t".MaxBy(sign => sample.Split('"').Where((_, index) => index % 2 == 0).Sum(unquoted => unquoted.AsSpan().Count(sign)));
+        if (lines is [['s' or 'S', 'e' or 'E', 'p' or 'P', '=', var named and (',' or ';' or '\t' or '|' or ':'), ..], ..])
         {
-            (divider, at, line) = (text[SeparatorLine.Length], text.IndexOf('\n', StringComparison.Ordinal) is var end and >= 0 ? end + 1 : text.Length, 2);
+            (separator, lines) = (named, ["", .. lines.Skip(1)]);
         }
 
-        var rows = new List<(int, string[], bool[])>();
-        while (at < text.Length)
+        var isMalformed = false;
+        var configuration = new CsvConfiguration(CultureInfo.InvariantCulture)
         {
-            var (begins, fields, quoted) = (line, new List<string>(), new List<bool>());
-            do
-            {
-                fields.Add(ReadField(text, divider, ref at, ref line, out var isClosed, out var hasQuotes));
-                quoted.Add(hasQuotes);
-                unclosed = isClosed ? unclosed : begins;
-            }
-            while (at < text.Length && text[at++] == divider);
+            Delimiter = separator.ToString(),
+            IgnoreBlankLines = false,
+            TrimOptions = trims ? TrimOptions.Trim : TrimOptions.None,
+            WhiteSpaceChars = separator == '\t' ? [' '] : [' ', '\t'],
 
-            line++;
-            if (fields.Exists(field => !string.IsNullOrWhiteSpace(field)))
+            // A quotation mark in the middle of an unquoted field is text: mysql -B quotes nothing.
+            BadDataFound = bad => isMalformed |= bad.Field.TrimStart().StartsWith('"'),
+        };
+        using var parser = new CsvParser(new StringReader(string.Join('\n', lines) + '\n'), configuration);
+        var rows = new List<CsvRow>();
+        var line = 1;
+        while (parser.Read())
+        {
+            isMalformed = false;
+            var fields = parser.Record!;
+            if (isMalformed || !Array.TrueForAll(fields, string.IsNullOrWhiteSpace))
             {
-                rows.Add((begins, [.. fields], [.. quoted]));
+                rows.Add(new CsvRow(line, fields, parser.RawRecord, isMalformed));
             }
+
+            line += parser.RawRecord.AsSpan().Count('\n');
         }
 
         return rows;
     }
+}
 
-    // Blanks outside of the quotation marks are not part of a quoted field.
-    private static string ReadField(string text, char divider, ref int at, ref int line, out bool isClosed, out bool hasQuotes)
+/// <param name="Line">The number of the row's first line.</param>
+/// <param name="Written">The row as it is in the file.</param>
+/// <param name="IsMalformed">True if a field begins with a quotation mark, but does not end with its closing one.</param>
+internal sealed record CsvRow(int Line, string[] Fields, string Written, bool IsMalformed)
+{
+    /// <summary>Returns a field, or an empty string if the row has no such column.</summary>
+    public string this[int column] => column >= 0 && column < Fields.Length ? Fields[column] : "";
+
+    public bool IsQuoted(int column) => Written.Contains($"\"{this[column].Replace("\"", "\"\"", StringComparison.Ordinal)}\"", StringComparison.Ordinal);
+
+    /// <summary>In a row of headings, returns the column of each name that it has, in the names' order. Ignores case, blanks, "-" and "_".</summary>
+    public int[] ColumnsOf(params string[] names)
     {
-        var field = new StringBuilder();
-        var (isQuoted, isBlank, end) = (false, true, 0);
-        hasQuotes = false;
-        for (; at < text.Length; at++)
-        {
-            var character = text[at];
-            if (isQuoted && character == '"' && at + 1 < text.Length && text[at + 1] == '"')
-            {
-                field.Append('"');
-                at++;
-            }
-            else if (character == '"' && (isQuoted || isBlank))
-            {
-                field.Length = isQuoted ? field.Length : 0;
-                (isQuoted, isBlank, hasQuotes, end) = (!isQuoted, false, true, field.Length);
-            }
-            else if (!isQuoted && (character == divider || character == '\n'))
-            {
-                break;
-            }
-            else
-            {
-                line += character == '\n' ? 1 : 0;
-                field.Append(character);
-                isBlank &= char.IsWhiteSpace(character);
-                end = isQuoted || !char.IsWhiteSpace(character) ? field.Length : end;
-            }
-        }
-
-        isClosed = !isQuoted;
-        return field.ToString(0, hasQuotes ? end : field.Length);
+        var known = Array.ConvertAll(Fields, AccountLimits.Normal);
+        return [.. names.Select(name => Array.IndexOf(known, name)).Where(column => column >= 0)];
     }
 
-    // Returns the separator that occurs most often in the first line. Separators in quotation marks do not count.
-    private static char DividerOf(string text)
-    {
-        var counts = new Dictionary<char, int> { [','] = 0, [';'] = 0, ['\t'] = 0 };
-        var isQuoted = false;
-        foreach (var character in text.TrimStart().TakeWhile(character => character != '\n' || isQuoted))
-        {
-            isQuoted ^= character == '"';
-            if (!isQuoted && counts.TryGetValue(character, out var count))
-            {
-                counts[character] = count + 1;
-            }
-        }
-
-        return counts.MaxBy(entry => entry.Value).Key;
-    }
+    /// <summary>Returns the first of <see cref="ColumnsOf"/>, or -1.</summary>
+    public int ColumnOf(params string[] names) => ColumnsOf(names).FirstOrDefault(-1);
 }

@@ -3,9 +3,6 @@ namespace MailProxy.Directory.Import;
 /// <summary>Reads users from a CSV file that a spreadsheet or a database has written. The first line of the file must name the columns.</summary>
 public static class CsvUsersReader
 {
-    // The possible headings of the column with the login name. If a file has several of these headings, the first match in this list is used. "name" comes
-    // last, because a column with this heading often contains the person's real name.
-    private static readonly string[] Names = ["email", "emailaddress", "mail", "address", "username", "user", "login", "name"];
     private static readonly string[] Passwords = ["password", "passwd", "hash"];
     private static readonly string[] Homes = ["home", "store"];
     private static readonly string[] Aliases = ["aliases", "alias"];
@@ -14,63 +11,82 @@ public static class CsvUsersReader
 
     public static ImportedFile Read(ReadOnlySpan<byte> octets, ImportOptions options)
     {
-        var text = ImportText.Decode(octets);
-        var users = new ImportedUsers(options, text);
-        if (CsvTable.Read(text.Text, out var unclosed) is not [var (first, headings, _), .. var rows])
+        var users = new ImportedUsers(options);
+        string[] lines = [.. ImportText.AllLines(octets.ToArray(), Encoding.UTF8)];
+        var table = CsvTable.Read(lines, trims: false);
+
+        // Headings with blanks around them show a table that was typed with blanks for the eye.
+        var isPadded = table.Count > 0 && Array.Exists(table[0].Fields, heading => heading != heading.Trim());
+        table = isPadded ? CsvTable.Read(lines, trims: true) : table;
+        if (table is not [var first, .. var rows])
         {
             users.Error(1, "the file is empty");
             return users.ToFile();
         }
 
-        if (unclosed > 0)
+        if (table.Find(row => row.IsMalformed) is { } malformed)
         {
-            users.Error(unclosed, "a quotation mark is never closed; one that belongs to a value is written twice, within quotation marks");
+            users.Error(
+                malformed.Line,
+                "a quotation mark is never closed, or has text outside of it; one that belongs to a value is written twice, within quotation marks");
             return users.ToFile();
         }
 
-        var (name, password, home, aliases) = (Find(headings, Names), Find(headings, Passwords), Find(headings, Homes), Find(headings, Aliases));
-        if (name < 0 || (password < 0 && !options.IsHomesOnly))
+        var (headings, names) = (first.Fields, NameColumns.Find(first, rows));
+        var (password, home, aliases) = (first.ColumnOf(Passwords), first.ColumnOf(Homes), first.ColumnOf(Aliases));
+        if (names is null || (password < 0 && !options.IsHomesOnly))
         {
-            users.Error(
-                first, $"the first line must name the columns, among them {(name < 0 ? "email or user" : "password")}; known are email, password, home, aliases, disabled");
+            var missing = names is null ? "email or user" : "password";
+            users.Error(first.Line, $"the first line must name the columns, among them {missing}; known are email, password, home, aliases, disabled");
             return users.ToFile();
         }
 
         // If the table is the result of a Dovecot password query, its columns are passdb fields. In other tables, a column such as "host" can mean anything.
         var isPassdb = headings.Any(heading => heading.Trim() is "proxy" or "proxy_maybe" or "director_tag");
-        string Heading(int column) => column < headings.Length ? headings[column].Trim() : "";
+        string Heading(int column) => first[column].Trim();
         bool IsField(int column) => isPassdb && ProxyFields.IsKnown(Heading(column));
 
-        // Headings with blanks around them show a table that was typed with blanks for the eye.
-        var isPadded = Array.Exists(headings, heading => heading != heading.Trim());
-        foreach (var (line, fields, quoted) in rows)
+        var named = Array.FindLastIndex(headings, heading => !string.IsNullOrWhiteSpace(heading)) + 1;
+        foreach (var row in rows)
         {
-            string Written(int column) => column >= 0 && column < fields.Length ? fields[column] : "";
-            string Field(int column) => NoValue.Strip(Written(column));
-            if (users.Begin(line, CsvText.Unguarded(Field(name))) is not { } user)
+            var line = row.Line;
+            string Field(int column) => NoValue.Strip(row[column]);
+            if (row.Fields.Length > headings.Length || !row.Fields.Skip(named).All(string.IsNullOrWhiteSpace))
             {
+                users.Error(line, "has more fields than the first line has headings. Put a value that contains the separator in quotation marks");
+                continue;
+            }
+
+            if (users.Begin(line, names.NameOf(row)) is not { } user)
+            {
+                continue;
+            }
+
+            if (names.Login != names.Name && AddressName.Parse(Field(names.Login), options.DefaultDomain) is { } login && login.ToString() != user.Name)
+            {
+                users.Error(line, $"the columns {Heading(names.Login)} and {Heading(names.Name)} name different users. Rename the one that is not the account");
                 continue;
             }
 
             var extra = Enumerable.Range(0, headings.Length).Where(IsField).Select(column => KeyValuePair.Create(Heading(column), Field(column)))
                 .Where(field => field.Value.Length > 0).ToArray();
             var proxy = ProxyFields.Read(extra, user.Name);
-            var secret = Written(password).Length > 0 && quoted[password] ? Written(password) : Written(password).Trim();
+            var secret = row.IsQuoted(password) ? row[password] : row[password].Trim();
             if (users.WithPassword(user, secret, usual: null, proxy.HasNoPassword || proxy.Host is not null) is not { } known)
             {
                 continue;
             }
 
-            if (!isPadded && secret != Written(password) && IsClear(known))
+            if (!isPadded && secret != row[password] && IsClear(known))
             {
                 users.Error(line, "the password begins or ends with a blank. Remove the blank, or put the password in quotation marks to keep it");
                 continue;
             }
 
             var limits = users.NewLimits(line);
-            for (var column = 0; column < Math.Max(fields.Length, headings.Length); column++)
+            for (var column = 0; column < headings.Length; column++)
             {
-                if (column != name && column != password && column != home && column != aliases && !IsField(column)
+                if (column != names.Name && column != names.Domain && column != password && column != home && column != aliases && !IsField(column)
                     && !limits.Take(Heading(column), Field(column)) && Field(column).Length > 0)
                 {
                     users.Ignore(Heading(column).Length > 0 ? Heading(column) : "a column without a heading");
@@ -90,12 +106,4 @@ public static class CsvUsersReader
 
     private static bool IsClear(ImportedUser user) =>
         user.ClearPassword is not null || (user.Password?.Split('{', '}') is ["", var scheme, ..] && PasswordParser.IsClear(scheme));
-
-    // Tries the names in order, until one matches a heading. Returns the index of that column, or -1 if no name matches. The comparison ignores case, blanks,
-    // "-" and "_".
-    private static int Find(string[] headings, string[] names)
-    {
-        var known = Array.ConvertAll(headings, AccountLimits.Normal);
-        return names.Select(name => Array.IndexOf(known, name)).FirstOrDefault(column => column >= 0, -1);
-    }
 }

@@ -15,10 +15,15 @@ public static partial class DirectorReader
         var (servers, removed) = (new Dictionary<string, ImportedServer>(StringComparer.Ordinal), new Dictionary<string, int>(StringComparer.Ordinal));
         var (settings, notes, errors) = (new DoveconfSettings(), new LineNotes(), new List<string>());
         var (hasDump, hasStatus) = (false, false);
-        foreach (var (number, line) in ImportText.Decode(octets).Lines())
+        foreach (var (number, line) in ImportText.Lines(octets))
         {
             var text = line.Trim();
-            if (Dumped().Match(text) is { Success: true } dumped)
+            var isOtherSetting = text.Contains('=', StringComparison.Ordinal) && !text.StartsWith("director_", StringComparison.Ordinal);
+            if (!SecretFile.IsText(text) && !isOtherSetting)
+            {
+                errors.Add($"line {number.ToString(CultureInfo.InvariantCulture)}: is not UTF-8; convert the file by iconv");
+            }
+            else if (Dumped().Match(text) is { Success: true } dumped)
             {
                 hasDump = true;
                 var host = dumped.Groups["host"].Value;

@@ -12,7 +12,8 @@ internal sealed class DoveconfSettings
         ["director_mail_servers"] = null,
         ["protocols"] = null,
         ["director_servers"] = "each Director becomes a proxy. Proxies find each other by Consul",
-        ["director_username_hash"] = "the whole name, in lower case, decides on a user's server. Users who share folders need a store with one server",
+        ["director_username_hash"] =
+            "the whole name, in lower case, decides on a user's server. For users who share folders, register the servers with --meta spread=domain",
         ["director_flush_socket"] = "no program is called when a user changes the server. Routing:Servers:Fence is called when a server is silent",
         ["director_user_expire"] = "a user's server stays the same without sessions too",
         ["director_user_kick_delay"] = "a user's next login waits until the old server has closed the sessions",
@@ -94,7 +95,10 @@ internal sealed class DoveconfSettings
         var lmtp = _settings.LastOrDefault(
             setting => setting.Block.StartsWith("service lmtp/inet_listener", StringComparison.Ordinal) && setting is { Key: "port", Value: not "0" });
         var fields = Fields().ToList();
-        foreach (var (line, block, key, _) in _settings.Where(setting => setting.Line != lmtp.Line && fields.TrueForAll(field => field.Line != setting.Line)))
+        var hash = _settings.LastOrDefault(setting => setting is { Block: "", Key: "director_username_hash" });
+        var isByDomain = hash.Value is "%d" or "%Ld" or "%{domain}" or "%L{domain}";
+        int[] imported = [lmtp.Line, isByDomain ? hash.Line : 0, .. fields.Select(field => field.Line)];
+        foreach (var (line, block, key, _) in _settings.Where(setting => !imported.Contains(setting.Line)))
         {
             var isKnown = Counterparts.TryGetValue(key, out var counterpart) && block.Length == 0;
             if (!isKnown || counterpart is not null)
@@ -122,6 +126,11 @@ internal sealed class DoveconfSettings
         if (lmtp.Value is not null && meta.ContainsKey("lmtp"))
         {
             meta["lmtp"] = lmtp.Value;
+        }
+
+        if (isByDomain)
+        {
+            meta["spread"] = "domain";
         }
 
         meta["tls"] = proxy.Tls;

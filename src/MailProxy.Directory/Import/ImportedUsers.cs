@@ -3,13 +3,14 @@ namespace MailProxy.Directory.Import;
 /// <summary>
 /// Collects the imported users, and any errors, while another product's file is read. Names and passwords are checked in the same way for all file formats.
 /// </summary>
-internal sealed class ImportedUsers(ImportOptions options, ImportText text)
+internal sealed class ImportedUsers(ImportOptions options)
 {
     public const string NoServer = "names no server, so the user's store is not changed";
 
     private const string Locked = "{CRYPT}!";
 
     private readonly Dictionary<string, int> _lines = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _positions = new(StringComparer.Ordinal);
     private readonly List<ImportedUser> _users = [];
     private readonly List<string> _errors = [];
     private readonly SortedDictionary<string, int> _ignored = new(StringComparer.Ordinal);
@@ -65,16 +66,17 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
     public ImportedUser? Begin(int line, string name)
     {
         name = NoValue.Strip(name);
-        if (IsUnreadable(line, name, "name"))
+        if (IsUnreadable(line, name, "name") || IsMisleading(line, name, "name"))
         {
             return null;
         }
 
         if (AddressName.Parse(name, options.DefaultDomain)?.ToString() is not { } known)
         {
+            // The text is not repeated: in a line of another format, it may contain the password.
             Error(line, name.Length == 0 ? "has no name"
-                : !name.Contains('@', StringComparison.Ordinal) && options.DefaultDomain is null ? $"'{name}' has no domain; add one with --domain"
-                : $"'{name}' is not a name of the form user@domain");
+                : !name.Contains('@', StringComparison.Ordinal) && options.DefaultDomain is null ? "the name has no domain; add one with --domain"
+                : "the name is not of the form user@domain");
             return null;
         }
 
@@ -89,8 +91,28 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
 
     public AccountLimits NewLimits(int line) => new(this, line, options.Time.GetUtcNow());
 
+    /// <summary>Makes a name an alias of an earlier user. Returns false if that user was not imported.</summary>
+    public bool TryAddAlias(string owner, ImportedUser alias)
+    {
+        if (!_positions.TryGetValue(owner, out var at))
+        {
+            return false;
+        }
+
+        _users[at] = _users[at] with { Aliases = [.. _users[at].Aliases, alias.Name] };
+        Note(alias.Line, "has the password and the home of an earlier user, and is imported as that user's alias");
+        return true;
+    }
+
     public void Add(ImportedUser user)
     {
+        if (IsUnreadable(user.Line, user.Home ?? "", "home") || IsMisleading(user.Line, user.Home ?? "", "home")
+            || user.Aliases.Any(alias => IsUnreadable(user.Line, alias, "alias") || IsMisleading(user.Line, alias, "alias"))
+            || user.Attributes.Any(attribute => IsUnreadable(user.Line, attribute.Value, attribute.Key)))
+        {
+            return;
+        }
+
         if (options.IsHomesOnly && (user.IsClosed || user.Attributes.Count > 0))
         {
             Note(user.Line, "closes or limits the account, but only stores are imported. Do the same in the users' file");
@@ -102,6 +124,7 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
             return;
         }
 
+        _positions[user.Name] = _users.Count;
         _users.Add(user);
     }
 
@@ -116,6 +139,11 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
         if (options.IsHomesOnly)
         {
             return user;
+        }
+
+        if (IsUnreadable(user.Line, written, "password"))
+        {
+            return null;
         }
 
         var scheme = options.Scheme ?? usual;
@@ -144,7 +172,7 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
                 return user with { Password = Locked };
             }
 
-            return IsUnreadable(user.Line, written, "password") ? null : user with { ClearPassword = written };
+            return user with { ClearPassword = written };
         }
 
         var isMarked = written is "x" or ['!' or '*', ..];
@@ -182,13 +210,28 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
 
     private bool IsUnreadable(int line, string value, string what)
     {
-        if (!text.IsGuess || value.All(char.IsAscii))
+        if (SecretFile.IsText(value))
         {
             return false;
         }
 
         Error(line, $"the {what} has letters that are not UTF-8; save the file as 'CSV UTF-8' or convert it by iconv");
         return true;
+    }
+
+    // Such a name looks like another one. Domains are not normalized here, so "u" with a separate diaeresis would give another domain than "ü".
+    private bool IsMisleading(int line, string name, string what)
+    {
+        var domain = name.AsSpan(name.LastIndexOf('@') is var at and >= 0 ? at : name.Length);
+        var problem = name.EnumerateRunes().Any(sign => Rune.GetUnicodeCategory(sign) == UnicodeCategory.Format) ? "an invisible character"
+            : domain.ContainsAnyInRange('\u0300', '\u036F') ? "an accent that is separate from its letter"
+            : null;
+        if (problem is not null)
+        {
+            Error(line, $"the {what} has {problem}; type it again");
+        }
+
+        return problem is not null;
     }
 }
 

@@ -9,6 +9,7 @@ namespace MailProxy.Directory.Import;
 /// </summary>
 public static class PasswdFileReader
 {
+    private const int Home = 5;
     private const int ExtraFields = 7;
     private const string UsualScheme = "CRYPT";
 
@@ -17,19 +18,37 @@ public static class PasswdFileReader
 
     public static ImportedFile Read(ReadOnlySpan<byte> octets, ImportOptions options)
     {
-        var text = ImportText.Decode(octets);
-        var users = new ImportedUsers(options, text);
-        foreach (var (number, line) in text.Lines())
+        var users = new ImportedUsers(options);
+        var owners = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (number, line) in ImportText.Lines(octets))
         {
             var fields = line.Split(':', ExtraFields + 1);
-            if (fields.Length == 1)
+            if (fields.Length == 1 || fields[0].Contains('|', StringComparison.Ordinal))
             {
                 users.Error(number, "is not a line of a passwd-file: user:password:...");
             }
             else if (users.Begin(number, fields[0].Trim()) is { } user)
             {
+                // docker-mailserver repeats a user's line for each alias. The home shows whose mailbox it is.
+                var account = line[fields[0].Length..];
+                if (fields.Length > Home && fields[Home].Split('/').Any(folder => folder == user.Name || folder == user.Name.Split('@')[0]))
+                {
+                    owners.TryAdd(account, user.Name);
+                }
+                else if (owners.TryGetValue(account, out var owner) && users.TryAddAlias(owner, user))
+                {
+                    continue;
+                }
+
                 var limits = users.NewLimits(number);
                 var extra = !TakeSystemFields(line.TrimEnd().Split(':'), limits, options.Time) && fields.Length > ExtraFields ? Extra(fields[ExtraFields]) : [];
+
+                var domain = user.Name[(user.Name.LastIndexOf('@') + 1)..];
+                if (extra.Any(field => field.Key is "user" or "userdb_user" && AddressName.Parse(field.Value, domain)?.ToString() != user.Name))
+                {
+                    users.Error(number, "opens the mailbox of another user (user=). Remove the line, and make the name an alias of that user");
+                    continue;
+                }
 
                 // Dovecot looks only at the presence of nologin, whatever its value is.
                 var proxy = ProxyFields.Read(extra.Where(field => field.Key == "nologin" || field.Value.Length == 0 || !NoValue.Is(field.Value)), user.Name);

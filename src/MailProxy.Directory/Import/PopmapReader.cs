@@ -10,9 +10,8 @@ public static class PopmapReader
 
     public static ImportedFile Read(ReadOnlySpan<byte> octets, ImportOptions options)
     {
-        var text = ImportText.Decode(octets);
-        var users = new ImportedUsers(options, text);
-        foreach (var (number, line) in text.Lines())
+        var users = new ImportedUsers(options);
+        foreach (var (number, line) in ImportText.Lines(octets))
         {
             var (key, target) = line.Split(':', 2) is [var name, var rest] ? (name.Trim(), rest.Trim()) : ("", "");
             if (line.Split(':')[0].AsSpan().IndexOfAny("^$*(\\") >= 0)

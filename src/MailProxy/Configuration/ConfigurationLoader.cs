@@ -83,7 +83,6 @@ internal static class ConfigurationLoader
         var read = ConfigFile.Read(file);
         RefuseOtherFile(file, read);
         errors.AddRange(read.Errors);
-        warnings.AddRange(read.Warning is { } warning ? [warning] : []);
         var values = ReadOverrides(overrides, errors);
         var sources = new ConfigurationBuilder().AddInMemoryCollection(read.Values);
         if (withEnvironment)

@@ -19,7 +19,6 @@ public sealed class ImportReadersTests
             { "UTF-8", Encoding.UTF8.GetBytes(table) },
             { "UTF-8 with a mark", [.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(table)] },
             { "UTF-16", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(table.Replace(';', '\t'))] },
-            { "UTF-16 without a mark", Encoding.Unicode.GetBytes(table) },
             { "UTF-16 of the other kind", [.. Encoding.BigEndianUnicode.Preamble, .. Encoding.BigEndianUnicode.GetBytes(table)] },
             { "commas, LF", Encoding.UTF8.GetBytes(table.Replace(';', ',').Replace("\r\n", "\n", StringComparison.Ordinal)) },
             { "CR", Encoding.UTF8.GetBytes(table.Replace("\r\n", "\r", StringComparison.Ordinal)) },
@@ -64,7 +63,7 @@ public sealed class ImportReadersTests
     [InlineData("a;b\n1;2", "line 1: the first line must name the columns, among them email or user; known are email, password, home, aliases, disabled")]
     [InlineData("email\n1", "line 1: the first line must name the columns, among them password; known are email, password, home, aliases, disabled")]
     [InlineData("user,password\na,{PLAIN}x\n\nA,{PLAIN}x", "line 4: a@example.org is in line 2 already; keep one")]
-    [InlineData("user,password\na b,{PLAIN}x", "line 2: 'a b' is not a name of the form user@domain")]
+    [InlineData("user,password\na b,{PLAIN}x", "line 2: the name is not of the form user@domain")]
     [InlineData("user,password\n,{PLAIN}x", "line 2: has no name")]
     [InlineData("user,password\na,{PLAIN}secret ", "line 2: the password begins or ends with a blank")]
     [InlineData("user,password\na,", "line 2: has no password")]
@@ -134,7 +133,7 @@ public sealed class ImportReadersTests
     [Fact]
     public void Names_without_a_domain_need_one() =>
         Assert.Equal(
-            "line 1: 'alice' has no domain; add one with --domain",
+            "line 1: the name has no domain; add one with --domain",
             Assert.Single(PasswdFileReader.Read("alice:{PLAIN}x"u8, new ImportOptions(null, null)).Errors));
 
     [Fact]
@@ -185,8 +184,8 @@ public sealed class ImportReadersTests
                     divider, row.Select(
                         field => field.AsSpan().IndexOfAny(",;\t\"\n") < 0 ? field : $"\"{field.Replace("\"", "\"\"", StringComparison.Ordinal)}\"")))
                         .ToArray();
-            var read = CsvTable.Read(string.Join('\n', lines), out var unclosed);
-            Assert.Equal(0, unclosed);
+            var read = CsvTable.Read(lines, trims: false);
+            Assert.DoesNotContain(read, row => row.IsMalformed);
             Assert.Equal(rows, read.Select(row => row.Fields));
             Assert.Equal(lines.Select((_, index) => 1 + lines[..index].Sum(line => 1 + line.Count(sign => sign == '\n'))), read.Select(row => row.Line));
         }

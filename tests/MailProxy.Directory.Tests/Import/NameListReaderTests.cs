@@ -25,7 +25,7 @@ public sealed class NameListReaderTests
     [InlineData("alice\nb@x.org", "alice b@x.org")]
     [InlineData("Benutzer\nb@x.org", "benutzer b@x.org")]
     [InlineData("user,home\n,s1\no'brien@x.org,s1", "s1 o'brien@x.org")]
-    [InlineData("\"a@x.org\nb@x.org", "a@x.org\nb@x.org")]
+    [InlineData("\"a@x.org\nb@x.org", "\"a@x.org\nb@x.org")]
     [InlineData("user\n", "")]
     public void What_is_not_understood_is_not_dropped(string text, string names) => Assert.Equal(names, string.Join(' ', Read(Encoding.UTF8.GetBytes(text))));
 
@@ -46,7 +46,7 @@ public sealed class NameListReaderTests
             var text = string.Join(Any("\n", "\r\n", "\r", "\n\n"), rows) + Any("", "\n");
             var encoding = Any(Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode, Encoding.Latin1);
 
-            Assert.Equal(names, Read([.. Any(encoding.GetPreamble(), []), .. encoding.GetBytes(text)]));
+            Assert.Equal(names, Read([.. encoding is UnicodeEncoding ? encoding.GetPreamble() : Any(encoding.GetPreamble(), []), .. encoding.GetBytes(text)]));
         }
     }
 

@@ -42,8 +42,6 @@ public sealed class SavedFileTests : IDisposable
     {
         ["UTF-16"] = text => [0xFF, 0xFE, .. Encoding.Unicode.GetBytes(text)],
         ["UTF-16, big endian"] = text => [0xFE, 0xFF, .. Encoding.BigEndianUnicode.GetBytes(text)],
-        ["UTF-16 without a mark"] = Encoding.Unicode.GetBytes,
-        ["UTF-16, big endian, without a mark"] = Encoding.BigEndianUnicode.GetBytes,
     };
 
     // For configurations only: values with a different JSON type, as template tools write them.
@@ -131,11 +129,15 @@ public sealed class SavedFileTests : IDisposable
     }
 
     [Fact]
-    public void A_Latin_1_character_is_read_and_reported()
+    public void Latin_1_is_refused_in_a_value_but_not_in_a_comment()
     {
         var text = File.ReadAllText(Path.Combine(ExampleFiles.Source, "proxy.json"));
         var config = Load("proxy.json", Encoding.Latin1.GetBytes("// M\u00FCnchen\n" + text));
-        Assert.Equal("line 1 is not UTF-8 and is read as Latin-1; save the file as UTF-8.", Assert.Single(config.Warnings));
+        Assert.Empty(config.Warnings);
+
+        var octets = Encoding.Latin1.GetBytes("{\n\"Node\": {\"Name\": \"M\u00FCnchen\"}}");
+        var refusal = Assert.Throws<InvalidConfigurationException>(() => Load("proxy.json", octets));
+        Assert.Equal("line 2 has a value that is not UTF-8; save the file as UTF-8.", Assert.Single(refusal.Errors));
     }
 
     private INodeConfig Load(string name, byte[] octets)

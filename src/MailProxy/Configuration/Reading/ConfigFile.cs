@@ -40,9 +40,6 @@ internal sealed class ConfigFile
     /// <summary>An error for each setting that occurs twice in the file.</summary>
     public IReadOnlyList<string> Errors => _errors;
 
-    /// <summary>A problem with the encoding of the file; null if there is none.</summary>
-    public string? Warning => _text.Warning;
-
     /// <exception cref="InvalidConfigurationException">The file cannot be read, or is not JSON.</exception>
     public static ConfigFile Read(string path)
     {

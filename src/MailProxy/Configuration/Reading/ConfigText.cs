@@ -3,27 +3,26 @@ using MailProxy.Directory.Providers.File;
 
 namespace MailProxy.Configuration.Reading;
 
-/// <summary>The text of a configuration file. The text is UTF-8 with LF, whatever the file's encoding and line ends are.</summary>
-internal sealed partial class ConfigText(byte[] octets, string? warning)
+/// <summary>The text of a configuration file. The text is UTF-8 with LF. The file is UTF-8, unless a byte order mark names another encoding.</summary>
+internal sealed partial class ConfigText(byte[] octets)
 {
-    private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
-
     private int _counted;
     private int _line = 1;
 
     public ReadOnlySpan<byte> Octets => octets;
 
-    public string? Warning => warning;
-
     /// <exception cref="InvalidConfigurationException">The file cannot be read, or is not JSON.</exception>
     public static ConfigText Read(string path)
     {
-        var octets = ReadOctets(path);
-        var (text, warning) = Decode(octets);
-        text = text.TrimStart('\uFEFF').Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
-        return JsonSlip.Find(Encoding.UTF8.GetBytes(text)) is { } slip
-            ? throw new InvalidConfigurationException(path, [$"this file {slip}."])
-            : new ConfigText(Encoding.UTF8.GetBytes(text), warning);
+        var octets = Encoding.UTF8.GetBytes(ReadText(path).TrimStart('\uFEFF').Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n'));
+        if (JsonSlip.Find(octets) is { } slip)
+        {
+            throw new InvalidConfigurationException(path, [$"this file {slip}."]);
+        }
+
+        return FindUnreadableLine(octets) is { } line
+            ? throw new InvalidConfigurationException(path, [$"line {line} has a value that is not UTF-8; save the file as UTF-8."])
+            : new ConfigText(octets);
     }
 
     /// <summary>
@@ -57,7 +56,7 @@ internal sealed partial class ConfigText(byte[] octets, string? warning)
     [GeneratedRegex("^'.{2,}' (?=is an invalid )", RegexOptions.Singleline)]
     private static partial Regex QuotedText();
 
-    private static byte[] ReadOctets(string path)
+    private static string ReadText(string path)
     {
         if (System.IO.Directory.Exists(path))
         {
@@ -66,7 +65,7 @@ internal sealed partial class ConfigText(byte[] octets, string? warning)
 
         try
         {
-            return File.ReadAllBytes(path);
+            return File.ReadAllText(path);
         }
         catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -80,29 +79,25 @@ internal sealed partial class ConfigText(byte[] octets, string? warning)
         }
     }
 
-    private static (string Text, string? Warning) Decode(byte[] octets)
+    // A comment may be in any encoding.
+    private static int? FindUnreadableLine(byte[] octets)
     {
-        // The first character of JSON is ASCII, so a zero octet beside it means UTF-16 without a byte order mark.
-        var wide = octets switch
-        {
-            [0xFF, 0xFE, 0, 0, ..] => Encoding.UTF32,
-            [0xFF, 0xFE, ..] or [not 0, 0, ..] => Encoding.Unicode,
-            [0xFE, 0xFF, ..] or [0, not 0, ..] => Encoding.BigEndianUnicode,
-            _ => null,
-        };
-        if (wide is not null)
-        {
-            return (wide.GetString(octets), null);
-        }
-
+        var reader = new Utf8JsonReader(octets, new JsonReaderOptions { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true });
         try
         {
-            return (Strict.GetString(octets), null);
+            while (reader.Read())
+            {
+                if (reader.ValueSpan.IndexOf("\uFFFD"u8) >= 0)
+                {
+                    return octets.AsSpan(0, (int)reader.TokenStartIndex).Count((byte)'\n') + 1;
+                }
+            }
         }
-        catch (DecoderFallbackException exception)
+        catch (JsonException)
         {
-            var line = octets.AsSpan(0, Math.Clamp(exception.Index, 0, octets.Length)).Count((byte)'\n') + 1;
-            return (Encoding.Latin1.GetString(octets), $"line {line} is not UTF-8 and is read as Latin-1; save the file as UTF-8.");
+            // The caller parses the text too, and explains the error.
         }
+
+        return null;
     }
 }
