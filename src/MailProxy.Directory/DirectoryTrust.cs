@@ -10,8 +10,10 @@ public static class DirectoryTrust
         ["RootCertificate", "SslCertificate", "SslKey", "SslCa", "SslCert", "CACertificateFile", "CertificateFile"];
 
     /// <summary>Returns a digest of the content of these files.</summary>
-    public static string DigestOf(DirectoryOptions options) => Transport.Tls.TlsFileDigest.Of(
-        options.Chain.SelectMany(FilesOf).Concat(FilesOf(options)).Where(static file => file.Length > 0));
+    public static string DigestOf(DirectoryOptions options) => Transport.Tls.TlsFileDigest.Of(AllFilesOf(options));
+
+    public static IEnumerable<string> AllFilesOf(DirectoryOptions options) =>
+        options.Chain.SelectMany(FilesOf).Concat(FilesOf(options)).Where(static file => file.Length > 0);
 
     private static string[] FilesOf(ProviderOptions provider) =>
     [

@@ -7,5 +7,5 @@ public static class PasswordFile
     /// </summary>
     public static string? FindProblem(string path) => SecretFile.FindProblem(path);
 
-    public static string Read(string path) => SecretFile.Password(path);
+    public static string Read(string path) => SecretFile.CurrentPassword(path);
 }

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace MailProxy.Runtime;
 
 /// <summary>
@@ -6,6 +8,8 @@ namespace MailProxy.Runtime;
 /// </summary>
 public static class SecretFile
 {
+    private static readonly ConcurrentDictionary<string, string> LastGood = new(StringComparer.Ordinal);
+
     /// <summary>Returns the whole text, without white space around it.</summary>
     public static string Text(string path) => File.ReadAllText(path).Trim();
 
@@ -14,6 +18,22 @@ public static class SecretFile
 
     /// <summary>Returns <see cref="Line"/> without the blanks at its end, which nobody sees in an editor.</summary>
     public static string Password(string path) => Line(path).TrimEnd();
+
+    /// <summary>
+    /// Returns <see cref="Password"/>. While the file gives no password, returns the last one that it gave. A node logs that, because it follows these files.
+    /// </summary>
+    public static string CurrentPassword(string path)
+    {
+        try
+        {
+            var password = Password(path);
+            return password.Length > 0 && IsText(password) ? LastGood[path] = password : LastGood.GetValueOrDefault(path, password);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException && LastGood.ContainsKey(path))
+        {
+            return LastGood[path];
+        }
+    }
 
     /// <summary>Returns false for what was read from a file in another encoding, or from a file of random octets.</summary>
     public static bool IsText(string secret) => !secret.AsSpan().ContainsAny('\uFFFD', '\0');

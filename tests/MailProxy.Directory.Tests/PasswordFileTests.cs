@@ -20,4 +20,20 @@ public sealed class PasswordFileTests
         File.WriteAllBytes(path, Encoding.GetEncoding(encoding).GetBytes(text));
         Assert.Equal(expected, PasswordFile.FindProblem(path)?.Split(": ")[^1] ?? PasswordFile.Read(path));
     }
+
+    [Fact]
+    public void The_last_good_password_stays_while_its_file_gives_none()
+    {
+        var path = Path.GetTempFileName();
+        File.WriteAllText(path, "old");
+        Assert.Equal("old", PasswordFile.Read(path));
+        File.WriteAllText(path, "new");
+        Assert.Equal("new", PasswordFile.Read(path));
+        File.WriteAllText(path, "");
+        Assert.Equal("new", PasswordFile.Read(path));
+        File.WriteAllBytes(path, [(byte)'n', 0xFC]);
+        Assert.Equal("new", PasswordFile.Read(path));
+        File.Delete(path);
+        Assert.Equal("new", PasswordFile.Read(path));
+    }
 }

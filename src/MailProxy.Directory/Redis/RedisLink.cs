@@ -9,6 +9,7 @@ internal sealed class RedisLink : IAsyncDisposable
     private static readonly TimeSpan ProbePeriod = TimeSpan.FromMilliseconds(500);
 
     private readonly ConfigurationOptions _configuration;
+    private readonly string _passwordFile;
     private readonly TimeSpan _timeout;
     private readonly string _servers;
     private readonly ILogger _logger;
@@ -48,10 +49,7 @@ internal sealed class RedisLink : IAsyncDisposable
             }
         }
 
-        if (options.PasswordFile.Length > 0 && RedisOptions.FirstLine(options.PasswordFile, out var password) is null)
-        {
-            _configuration.Password = password;
-        }
+        _passwordFile = options.PasswordFile;
     }
 
     /// <summary>The reason why Redis is not used, as one sentence, or null if it is used.</summary>
@@ -93,6 +91,15 @@ internal sealed class RedisLink : IAsyncDisposable
         }
 
         _metrics.Dispose();
+    }
+
+    // The client takes the password from its configuration for each new connection.
+    private void ReadPassword()
+    {
+        if (_passwordFile.Length > 0 && SecretFile.FindProblem(_passwordFile) is null)
+        {
+            _configuration.Password = SecretFile.CurrentPassword(_passwordFile).Trim();
+        }
     }
 
     private async ValueTask<RedisResult?> WaitAsync(IDatabase database, string script, RedisKey[] keys, RedisValue[] values)
@@ -174,6 +181,7 @@ internal sealed class RedisLink : IAsyncDisposable
 
     private async Task ProbeAsync()
     {
+        ReadPassword();
         try
         {
             if (_connection is null)

@@ -18,7 +18,7 @@ public sealed class StoreAccess
     private readonly HashSet<string> _trusted;
     private readonly HashSet<string> _stores;
     private readonly bool _allowsClearText;
-    private readonly MasterAccount? _master;
+    private volatile MasterAccount? _master;
     private readonly StoreTokenVerifier? _tokens;
     private volatile HashSet<string> _operators = [];
 
@@ -31,8 +31,12 @@ public sealed class StoreAccess
         _stores = new(options.TrustedStores, StringComparer.OrdinalIgnoreCase);
         UseOperators(options.TrustedOperators);
         _allowsClearText = options.AllowClearText;
-        _master = options.MasterUser.Length == 0 ? null : MasterAccount.Load(options.MasterUser, options.MasterPasswordFile);
+        UseMaster(options);
     }
+
+    /// <summary>Reads the master account's password. If the file cannot be used, the method throws, and the previous password stays in use.</summary>
+    public void UseMaster(AccessOptions options) =>
+        _master = options.MasterUser.Length == 0 ? null : MasterAccount.Load(options.MasterUser, options.MasterPasswordFile);
 
     /// <summary>The SASL mechanisms to offer on this connection, best first.</summary>
     public IReadOnlyList<string> Mechanisms(ITlsFeature? tls) =>

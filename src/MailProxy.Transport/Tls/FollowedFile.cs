@@ -11,14 +11,11 @@ public sealed class FollowedFile<T> : IDisposable
     private readonly IReadOnlyList<string> _paths;
     private readonly Func<T?, T> _load;
     private readonly ILogger _logger;
-    private readonly TimeProvider _time;
-    private readonly ITimer _timer;
-    private string _digest;
-    private DateTimeOffset? _usableFrom;
+    private readonly FileFollower _follower;
     private volatile T _current;
     private volatile string? _refusal;
 
-    /// <summary>Reads the file, and from then on checks it for changes every 30 s.</summary>
+    /// <summary>Reads the file, and from then on reads each change within 30 s.</summary>
     /// <param name="load">Reads the file, and throws <see cref="CertificateFileException"/> if the file is invalid.</param>
     public FollowedFile(string path, Func<string, T> load, ILogger logger, TimeProvider time)
         : this([path], _ => load(path), logger, time)
@@ -29,12 +26,19 @@ public sealed class FollowedFile<T> : IDisposable
     /// <param name="load">Reads the files. Its argument is the content in use, or null on the first call.</param>
     public FollowedFile(IReadOnlyList<string> paths, Func<T?, T> load, ILogger logger, TimeProvider time)
     {
-        (_paths, _load, _logger, _time) = (paths, load, logger, time);
+        (_paths, _load, _logger) = (paths, load, logger);
 
-        // The digest is computed before the file is loaded. If the file changes while it is loaded, the next check then notices the change.
-        _digest = TlsFileDigest.Of(paths);
-        _current = load(null);
-        _timer = time.CreateTimer(static self => ((FollowedFile<T>)self!).Check(isForced: false), this, ServerTlsFiles.Interval, ServerTlsFiles.Interval);
+        // The follower begins before the file is loaded. If the file changes while it is loaded, the follower then notices the change.
+        _follower = new FileFollower(() => paths, ServerTlsFiles.Interval, () => Read(isNew: true), time);
+        try
+        {
+            _current = load(null);
+        }
+        catch
+        {
+            _follower.Dispose();
+            throw;
+        }
     }
 
     /// <summary>The last valid content.</summary>
@@ -44,24 +48,17 @@ public sealed class FollowedFile<T> : IDisposable
     public string? Refusal => _refusal;
 
     /// <summary>Reads the file immediately, even if it has not changed. An invalid file is logged and causes no exception.</summary>
-    public void Reload() => Check(isForced: true);
+    public void Reload() => Read(isNew: _follower.Acknowledge());
 
     /// <summary>Stops checking. <see cref="Current"/> stays valid.</summary>
-    public void Dispose() => _timer.Dispose();
+    public void Dispose() => _follower.Dispose();
 
-    private void Check(bool isForced)
+    private void Read(bool isNew)
     {
         lock (_gate)
         {
-            var digest = TlsFileDigest.Of(_paths);
-            var isNew = digest != _digest || _usableFrom <= _time.GetUtcNow();
-            if (!isNew && !isForced)
-            {
-                return;
-            }
-
-            _digest = digest;
-            _refusal = TlsReload.Try(() => Load(isNew), _refusal, _logger, out _usableFrom);
+            _refusal = TlsReload.Try(() => Load(isNew), _refusal, _logger, out var usableFrom);
+            _follower.ReportAgainAt(usableFrom);
         }
     }
 

@@ -281,6 +281,18 @@ public sealed class RedisThrottleTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Servers)]
+    public async Task A_replaced_password_file_is_used_without_a_restart()
+    {
+        await using var server = await RedisServer.StartNewAsync("--requirepass", "new");
+        await System.IO.File.WriteAllTextAsync(server.File("redis.password"), "old", TestContext.Current.CancellationToken);
+        await using var node = await SharedNode.StartAsync(server, passwordFile: server.File("redis.password"));
+        Assert.NotNull(node.Counts.Notice);
+        await System.IO.File.WriteAllTextAsync(server.File("redis.password"), "new", TestContext.Current.CancellationToken);
+        await node.UntilAsync(together: true);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task The_documented_permissions_are_sufficient()
     {
         await using var server = await RedisServer.StartNewAsync(

@@ -8,9 +8,6 @@ internal static partial class FileDirectoryLog
     [LoggerMessage(2, LogLevel.Error, "Users' file {Path} refused, {Consequence}: {Errors} ({Count} errors)")]
     public static partial void Refused(ILogger logger, string path, string consequence, string errors, int count);
 
-    [LoggerMessage(3, LogLevel.Warning, "Users' file {Path} cannot be watched, it is only checked every {Seconds} s: {Reason}")]
-    public static partial void NotWatched(ILogger logger, string path, double seconds, string reason);
-
     [LoggerMessage(4, LogLevel.Error, "Users' file {Path} could not be checked")]
     public static partial void CheckFailed(ILogger logger, Exception exception, string path);
 }

@@ -6,8 +6,11 @@ namespace MailProxy.Directory.Providers.File;
 /// </summary>
 public sealed class FileUserDirectory : IDirectoryProvider
 {
+    /// <summary>The time between two checks. It can be short, because a check of an unchanged file only reads its time stamp.</summary>
+    internal static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
     private readonly CurrentFile _current;
-    private readonly FileWatch _watch;
+    private readonly ITimer _timer;
     private readonly PasswordChecks _checks = new();
     private int _disposed;
 
@@ -17,7 +20,7 @@ public sealed class FileUserDirectory : IDirectoryProvider
         ArgumentNullException.ThrowIfNull(options);
         var path = Path.GetFullPath(options.Path);
         _current = new CurrentFile(path, options.DefaultDomain, delimiters, options.TakeRead(), logger, time);
-        _watch = new FileWatch(path, _current.Check, logger, time);
+        _timer = time.CreateTimer(_ => Poll(path, logger), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public string? DefaultDomain => _current.Table?.DefaultDomain;
@@ -30,13 +33,10 @@ public sealed class FileUserDirectory : IDirectoryProvider
 
     public long Version => _current.Version;
 
-    internal Task NextCheck => _watch.NextCheck;
-
     public async ValueTask StartAsync(CancellationToken cancellationToken)
     {
-        // The watch begins before the file is read, so that no change is missed.
-        _watch.Start();
         await Task.Run(_current.Check, cancellationToken);
+        _timer.Change(PollInterval, Timeout.InfiniteTimeSpan);
     }
 
     public async ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)
@@ -102,8 +102,24 @@ public sealed class FileUserDirectory : IDirectoryProvider
             return;
         }
 
-        await _watch.DisposeAsync();
+        await _timer.DisposeAsync();
         await _checks.DisposeAsync();
+    }
+
+    private void Poll(string path, ILogger logger)
+    {
+        try
+        {
+            _current.Check();
+        }
+        catch (Exception exception)
+        {
+            // An exception on a timer's thread would end the process.
+            FileDirectoryLog.CheckFailed(logger, exception, path);
+        }
+
+        // The timer is not periodic, because reading a large file takes longer than the interval.
+        _timer.Change(PollInterval, Timeout.InfiniteTimeSpan);
     }
 
     // The password is always compared first, because a quick answer could reveal that an account is unknown or disabled.

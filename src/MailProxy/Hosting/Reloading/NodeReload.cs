@@ -11,8 +11,12 @@ namespace MailProxy.Hosting.Reloading;
 internal abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSource<TConfig>? source, TimeProvider time, ILogger logger) : IAsyncDisposable
     where TConfig : class, INodeConfig
 {
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(4);
+
     private readonly SemaphoreSlim _turn = new(1);
-    private ConfigFollower? _follower;
+    private FileFollower? _follower;
+    private FileFollower? _secrets;
+    private volatile string? _secretsNotice;
     private volatile TConfig _running = first;
     private volatile string? _notice;
     private volatile string[] _late = [];
@@ -21,10 +25,21 @@ internal abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSo
     public TConfig Running => _running;
 
     /// <summary>Says why some or all settings in the configuration file are not in effect. Null if all settings are in effect.</summary>
-    public string? Notice => _notice ?? (_late is [_, ..] late ? $"these changes need a restart: {string.Join(", ", late)}" : null);
+    public string? Notice => _notice ?? _secretsNotice ?? (_late is [_, ..] late ? $"these changes need a restart: {string.Join(", ", late)}" : null);
 
-    /// <summary>Begins to watch the configuration file, and reads it again when it changes.</summary>
-    public void Follow() => _follower = source is null ? null : new ConfigFollower(source.File, () => _ = RunAsync(isAsked: false), logger, time);
+    /// <summary>Begins to follow the configuration file and the files with its secrets, and reads them again when they change.</summary>
+    public void Follow()
+    {
+        _follower = source is null ? null : new FileFollower(() => [source.File], Within, () => _ = RunAsync(isAsked: false), time);
+        _secrets = new FileFollower(
+            () => Passwords().Concat(TrustFilesOf(_running).Where(file => file.Length > 0)), Within, () => _ = ReadSecretsAsync(), time);
+
+        // From here on, each file has a last good password, also if no connection has needed it yet.
+        foreach (var file in Passwords().Where(file => SecretFile.FindProblem(file) is null))
+        {
+            SecretFile.CurrentPassword(file);
+        }
+    }
 
     /// <summary>Reads the configuration again. Never throws: errors are logged and returned.</summary>
     /// <param name="isAsked">
@@ -64,6 +79,7 @@ internal abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSo
     public async ValueTask DisposeAsync()
     {
         _follower?.Dispose();
+        _secrets?.Dispose();
 
         // Waits for a running reload. The semaphore is never released, so that no other reload can begin.
         await _turn.WaitAsync();
@@ -112,6 +128,15 @@ internal abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSo
     /// <summary>Reads certificates and keys again. Returns an error for each file that cannot be used.</summary>
     protected abstract IReadOnlyList<string> ReadFiles();
 
+    /// <summary>Returns the files with passwords that the settings name. An empty string stands for no file.</summary>
+    protected abstract IEnumerable<string> PasswordFilesOf(TConfig config);
+
+    /// <summary>Returns the other files that <see cref="UseSecretsAsync"/> reads.</summary>
+    protected virtual IEnumerable<string> TrustFilesOf(TConfig config) => [];
+
+    /// <summary>Reads the secrets of <see cref="Running"/> again. Returns the problem of each one whose previous value stays in use.</summary>
+    protected abstract Task<IReadOnlyList<string>> UseSecretsAsync();
+
     /// <summary>Returns true if a changed setting, such as <c>Limits:Idle</c>, needs a restart.</summary>
     protected abstract bool IsLate(string path, TConfig next);
 
@@ -123,6 +148,39 @@ internal abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSo
     /// must not throw; the method returns their problems.
     /// </summary>
     protected abstract Task<IReadOnlyList<string>> ApplyAsync(TConfig next, string[] changed);
+
+    private IEnumerable<string> Passwords() => PasswordFilesOf(_running).Where(file => file.Length > 0).Distinct();
+
+    // The configuration file is not read, so that an error in it does not hold back a new password.
+    private async Task ReadSecretsAsync()
+    {
+        await _turn.WaitAsync();
+        List<string> problems = [];
+        try
+        {
+            problems.AddRange(Passwords().Select(SecretFile.FindProblem).OfType<string>());
+            problems.AddRange(await UseSecretsAsync());
+        }
+        catch (Exception exception)
+        {
+            problems.Add(exception.Message);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+
+        var said = string.Join("; ", problems);
+        _secretsNotice = problems.Count == 0 ? null : $"a changed file cannot be used, so its previous content stays in use: {said}";
+        if (problems.Count == 0)
+        {
+            logger.LogInformation("The files with passwords and CAs were read again");
+        }
+        else
+        {
+            logger.LogError("A changed file cannot be used, so its previous content stays in use: {Problems}", said);
+        }
+    }
 
     private AdminReload Refuse(IReadOnlyList<string> errors, IReadOnlyList<string> problems)
     {

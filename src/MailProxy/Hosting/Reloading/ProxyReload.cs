@@ -35,6 +35,34 @@ internal sealed class ProxyReload(
         return [.. Refusals];
     }
 
+    protected override IEnumerable<string> PasswordFilesOf(ProxyConfig config) =>
+    [
+        string.IsNullOrEmpty(config.Stores.MasterUser) ? "" : config.Stores.MasterPasswordFile ?? "",
+        .. config.Stores.Access.Select(store => store.MasterPasswordFile),
+        config.Relay.PasswordFile, config.Shared.PasswordFile, config.Admin.DoveadmPasswordFile,
+        .. ProvidersOf(config).SelectMany(one => new[] { one.Ldap.BindPasswordFile, one.Sql.PasswordFile, one.OAuth.Introspection.ClientSecretFile }),
+    ];
+
+    protected override IEnumerable<string> TrustFilesOf(ProxyConfig config) => [config.Relay.Authorities, .. DirectoryTrust.AllFilesOf(config.Directory)];
+
+    protected override async Task<IReadOnlyList<string>> UseSecretsAsync()
+    {
+        parts.Proxy.Use(SettingsOf(Running, parts.Certificates, parts.Tokens));
+        var trust = DirectoryTrust.DigestOf(Running.Directory);
+        if (trust == _directoryTrust)
+        {
+            return [];
+        }
+
+        string[] errors = [.. Running.Validate()];
+        if (errors.Length == 0)
+        {
+            await SwitchDirectoryAsync(Running, trust);
+        }
+
+        return errors;
+    }
+
     protected override bool IsLate(string path, ProxyConfig next) => RestartOnly.Has<ProxyConfig>(path, ServesTls(next));
 
     protected override void Keep(ProxyConfig next) => RestartOnly.Keep(Running, next, ServesTls(next));
@@ -57,10 +85,7 @@ internal sealed class ProxyReload(
         if (IsIn("Directory", changed) || directoryTrust != _directoryTrust
             || changed.Contains($"{nameof(next.Authentication)}:{nameof(next.Authentication.MasterSeparator)}"))
         {
-            var directory = parts.CreateDirectory(next);
-            await directory.StartAsync(CancellationToken.None);
-            parts.Directory.Switch(directory);
-            _directoryTrust = directoryTrust;
+            await SwitchDirectoryAsync(next, directoryTrust);
         }
 
         parts.Proxy.Use(settings);
@@ -91,6 +116,16 @@ internal sealed class ProxyReload(
         }
 
         return problems;
+    }
+
+    private static IEnumerable<ProviderOptions> ProvidersOf(ProxyConfig config) => [config.Directory, .. config.Directory.Chain];
+
+    private async Task SwitchDirectoryAsync(ProxyConfig config, string trust)
+    {
+        var directory = parts.CreateDirectory(config);
+        await directory.StartAsync(CancellationToken.None);
+        parts.Directory.Switch(directory);
+        _directoryTrust = trust;
     }
 
     private bool ServesTls(ProxyConfig next) => parts.Certificates.Server is not null && (next.Tls.NamesCertificates || Running.Acme.IsOn);

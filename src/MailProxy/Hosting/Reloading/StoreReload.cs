@@ -1,6 +1,6 @@
 namespace MailProxy.Hosting.Reloading;
 
-/// <summary>Applies a changed configuration to a running store. Only certificates, keys, operators and the log level change without a restart.</summary>
+/// <summary>Applies a changed configuration to a running store. Only certificates, secrets, operators and the log level change without a restart.</summary>
 internal sealed class StoreReload(
     StoreConfig first, ConfigSource<StoreConfig>? source, ServerTlsFiles? tls, StoreTokenVerifier? tokens, StoreAccess access,
     ILoggerFactory loggers, TimeProvider time, ILogger logger)
@@ -11,6 +11,19 @@ internal sealed class StoreReload(
         tls?.Reload();
         tokens?.Reload();
         return [.. new[] { tls?.Refusal, tokens?.Refusal }.OfType<string>()];
+    }
+
+    protected override IEnumerable<string> PasswordFilesOf(StoreConfig config) =>
+        [config.Access.MasterUser.Length == 0 ? "" : config.Access.MasterPasswordFile];
+
+    protected override Task<IReadOnlyList<string>> UseSecretsAsync()
+    {
+        if (SecretFile.FindProblem(Running.Access.MasterPasswordFile) is null)
+        {
+            access.UseMaster(Running.Access);
+        }
+
+        return Task.FromResult<IReadOnlyList<string>>([]);
     }
 
     protected override bool IsLate(string path, StoreConfig next) => RestartOnly.Has<StoreConfig>(path, tls is not null);

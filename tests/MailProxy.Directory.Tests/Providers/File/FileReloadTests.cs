@@ -48,7 +48,7 @@ public sealed class FileReloadTests : IAsyncDisposable
         Assert.Single(_logger.Lines, line => line.Level == LogLevel.Error);
 
         Write("alice");
-        await PollAsync();
+        Poll();
 
         Assert.True(await KnowsAsync("alice"));
         Assert.Null(_directory.Unreadiness);
@@ -62,7 +62,7 @@ public sealed class FileReloadTests : IAsyncDisposable
         await StartAsync();
 
         Write("bobby");
-        await PollAsync();
+        Poll();
 
         Assert.True(await KnowsAsync("bobby"));
         Assert.False(await KnowsAsync("alice"));
@@ -77,7 +77,7 @@ public sealed class FileReloadTests : IAsyncDisposable
         var other = _folder.File("users.json.new");
         System.IO.File.WriteAllText(other, UserFiles.With(UserFiles.User("bobby")));
         System.IO.File.Move(other, _path, overwrite: true);
-        await PollAsync();
+        Poll();
 
         Assert.True(await KnowsAsync("bobby"));
     }
@@ -93,7 +93,7 @@ public sealed class FileReloadTests : IAsyncDisposable
 
         System.IO.File.CreateSymbolicLink(_folder.File("link"), _folder.File("two"));
         System.IO.File.Move(_folder.File("link"), _path, overwrite: true);
-        await PollAsync();
+        Poll();
 
         Assert.True(await KnowsAsync("bobby"));
     }
@@ -105,9 +105,9 @@ public sealed class FileReloadTests : IAsyncDisposable
         await StartAsync();
 
         System.IO.File.WriteAllText(_path, "{\"domains\": [\"example.org\"], \"users\": [{\"name\": \"bob\", \"password\": \"hunter2\"}]}");
-        await PollAsync();
-        await PollAsync();
-        await PollAsync();
+        Poll();
+        Poll();
+        Poll();
 
         Assert.True(await KnowsAsync("alice"));
         Assert.Null(_directory!.Unreadiness);
@@ -117,7 +117,7 @@ public sealed class FileReloadTests : IAsyncDisposable
         Assert.DoesNotContain("hunter2", told + _directory.Notice, StringComparison.Ordinal);
 
         Write("carol");
-        await PollAsync();
+        Poll();
 
         Assert.True(await KnowsAsync("carol"));
         Assert.Null(_directory.Notice);
@@ -162,25 +162,12 @@ public sealed class FileReloadTests : IAsyncDisposable
         await StartAsync();
 
         System.IO.File.Delete(_path);
-        await PollAsync();
-        await PollAsync();
+        Poll();
+        Poll();
 
         Assert.True(await KnowsAsync("alice"));
         Assert.Contains("cannot be read", _directory!.Notice, StringComparison.Ordinal);
         Assert.Single(_logger.Lines, line => line.Level == LogLevel.Error);
-    }
-
-    [Fact]
-    public async Task Changes_are_noticed_without_polling()
-    {
-        Write("alice");
-        await StartAsync();
-
-        // The fake clock is stopped, so only the file watcher can notice the change.
-        Write("bobby");
-        await Testing.Eventually.TrueAsync(() => KnowsAsync("bobby"));
-
-        Assert.False(await KnowsAsync("alice"));
     }
 
     [Fact]
@@ -189,9 +176,9 @@ public sealed class FileReloadTests : IAsyncDisposable
         Write("alice");
         await StartAsync();
 
-        await PollAsync();
+        Poll();
         System.IO.File.SetLastWriteTimeUtc(_path, DateTime.UtcNow.AddMinutes(1));
-        await PollAsync();
+        Poll();
 
         Assert.Single(_logger.Lines);
     }
@@ -204,14 +191,8 @@ public sealed class FileReloadTests : IAsyncDisposable
         await _directory.StartAsync(CancellationToken.None);
     }
 
-    /// <summary>Advances the clock by one poll interval, and waits until the file has been checked.</summary>
-    private async Task PollAsync()
-    {
-        // The file watcher may already have started a check of its own. The poll's check then comes second, after the watcher's.
-        var looked = _directory!.NextCheck;
-        _time.Advance(FileWatch.PollInterval);
-        await looked.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
-    }
+    // The manual promises a check within this time.
+    private void Poll() => _time.Advance(TimeSpan.FromSeconds(2));
 
     private async Task<bool> KnowsAsync(string name) =>
         (await _directory!.LookUpAsync($"{name}@example.org", CancellationToken.None)).Outcome == LookupOutcome.Found;
