@@ -1,6 +1,5 @@
 using System.Buffers.Text;
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Security.Cryptography;
 
 namespace MailProxy.Certificates.Acme;
@@ -15,9 +14,6 @@ internal sealed class DnsCommand(AcmeOptions options, ILogger logger, TimeProvid
 
     // The time for removing records after the order was cancelled, for example because the proxy stops.
     private static readonly TimeSpan LastTidying = TimeSpan.FromSeconds(5);
-
-    // The time to wait for the rest of a failed program's output. A process that the program has left behind may keep the pipe open.
-    private static readonly TimeSpan LastWords = TimeSpan.FromSeconds(5);
 
     /// <summary>Adds the TXT records, calls <paramref name="validate"/>, and removes the records, whatever the result.</summary>
     public async Task WithRecordsAsync(IReadOnlyList<AcmeChallenge> challenges, Func<Task> validate, CancellationToken stop)
@@ -54,58 +50,23 @@ internal sealed class DnsCommand(AcmeOptions options, ILogger logger, TimeProvid
 
     private static string RecordOf(AcmeChallenge challenge) => $"_acme-challenge.{challenge.Name}.";
 
-    private static async Task<string> BeginningOfAsync(StreamReader output, CancellationToken stop)
-    {
-        var beginning = new char[LongestComplaint];
-        var length = await output.ReadBlockAsync(beginning, stop);
-        await output.BaseStream.CopyToAsync(Stream.Null, stop);
-        return new string(beginning, 0, length).Trim();
-    }
-
     private async Task RunAsync(string verb, AcmeChallenge challenge, CancellationToken stop)
     {
-        stop.ThrowIfCancellationRequested();
         var what = $"'{options.DnsCommand} {verb} {RecordOf(challenge)}'";
-        using var process = Start(verb, challenge);
-        using var limit = new CancellationTokenSource(options.DnsTimeout, time);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
-        process.StandardInput.Close();
-        var complaint = BeginningOfAsync(process.StandardError, end.Token);
-        var reading = Task.WhenAll(complaint, process.StandardOutput.BaseStream.CopyToAsync(Stream.Null, end.Token));
-        try
-        {
-            await process.WaitForExitAsync(end.Token);
-            if (process.ExitCode != 0)
-            {
-                await ((Task)complaint).WaitAsync(LastWords, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                var words = complaint.IsCompletedSuccessfully ? await complaint : "";
-                throw new AcmeException($"{what} ended with exit code {process.ExitCode}{(words.Length == 0 ? "" : $": {words}")}");
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill(entireProcessTree: true);
-            stop.ThrowIfCancellationRequested();
-            throw new AcmeException($"{what} took more than {options.DnsTimeout.TotalSeconds:0.###} s (Acme:DnsTimeout) and was ended");
-        }
-        finally
-        {
-            await end.CancelAsync();
-            await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
-    private Process Start(string verb, AcmeChallenge challenge)
-    {
         var value = Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(challenge.Answer)));
         try
         {
-            return Process.Start(new ProcessStartInfo(options.DnsCommand, [verb, RecordOf(challenge), value])
+            var (code, errors) = await OperatorProgram.RunAsync(options.DnsCommand, [verb, RecordOf(challenge), value], options.DnsTimeout, time, stop);
+            if (code is null)
             {
-                RedirectStandardError = true,
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-            })!;
+                throw new AcmeException($"{what} took more than {options.DnsTimeout.TotalSeconds:0.###} s (Acme:DnsTimeout) and was ended");
+            }
+
+            if (code != 0)
+            {
+                var complaint = errors[..Math.Min(errors.Length, LongestComplaint)];
+                throw new AcmeException($"{what} ended with exit code {code}{(complaint.Length == 0 ? "" : $": {complaint}")}");
+            }
         }
         catch (Win32Exception exception)
         {

@@ -88,11 +88,8 @@ internal sealed class ServiceAccount(string user, ServiceUnit? unit)
 
         try
         {
-            using var process = Process.Start(start)!;
-            var output = showsOutput ? Task.FromResult("") : process.StandardOutput.ReadToEndAsync(stop);
-            var texts = await Task.WhenAll(output, process.StandardError.ReadToEndAsync(stop));
-            await process.WaitForExitAsync(stop);
-            return (process.ExitCode, texts[0], texts[1]);
+            var (code, output, errors) = await OperatorProgram.RunAsync(start, needsOutput: true, Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
+            return (code!.Value, output, errors);
         }
         catch (Win32Exception)
         {
