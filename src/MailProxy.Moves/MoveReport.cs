@@ -1,4 +1,5 @@
 using System.Globalization;
+using MailProxy.Runtime;
 
 namespace MailProxy.Moves;
 
@@ -55,7 +56,7 @@ internal sealed class MoveReport(MoveOutput output) : CommandReport(output)
 
     public void Preview(MovePreview move) => Tell(
         string.Join("\n  ", [
-            $"{move.User} can move from {move.From} to {move.To}{(move.Octets is { } octets ? $": {move.Messages} messages, {Bulk.BulkMoveReport.Size(octets)}" : "")}. No mail was copied.",
+            $"{move.User} can move from {move.From} to {move.To}{(move.Octets is { } octets ? $": {move.Messages} messages, {Amount.Size(octets)}" : "")}. No mail was copied.",
             .. move.Notes]),
         move);
 

@@ -12,16 +12,9 @@ public abstract record Request
     /// <summary>Returns a sentence if the parameters are wrong or do not go together, else null.</summary>
     internal virtual string? Problem() => null;
 
-    /// <summary>Reads an age such as 30m, 2h or 7d. Returns null for any other text.</summary>
-    internal static TimeSpan? AgeOf(string? text)
-    {
-        if (text is [.. var digits, 's' or 'm' or 'h' or 'd'] && ushort.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var count))
-        {
-            return TimeSpan.FromSeconds(text[^1] switch { 's' => 1, 'm' => 60, 'h' => 3_600, _ => 86_400 }) * count;
-        }
-
-        return null;
-    }
+    /// <summary>Reads an age such as 30m, 1h30m or 7d. Returns null for any other text, also for 1M, which may be meant as a month.</summary>
+    internal static TimeSpan? AgeOf(string? text) =>
+        TimeText.TryReadUnits(text, out var age) && !text!.Contains('M', StringComparison.Ordinal) && age.Days <= ushort.MaxValue ? age : null;
 
     private protected static string? ClientProblem(string? client) =>
         client is null || IPAddress.TryParse(client, out _) ? null : $"--client: '{client}' is not an IP address.";

@@ -21,13 +21,4 @@ internal sealed class TextTable(params string[] heading)
         < 86_400 => string.Create(CultureInfo.InvariantCulture, $"{seconds / 3_600:0.0} h"),
         _ => string.Create(CultureInfo.InvariantCulture, $"{seconds / 86_400:0.0} d"),
     };
-
-    /// <summary>Formats a number of octets: 812, 3.4k, 1.2M or 5.0G. A k is 1,000 octets.</summary>
-    public static string Octets(long count) => count switch
-    {
-        < 1_000 => count.ToString(CultureInfo.InvariantCulture),
-        < 1_000_000 => string.Create(CultureInfo.InvariantCulture, $"{count / 1e3:0.0}k"),
-        < 1_000_000_000 => string.Create(CultureInfo.InvariantCulture, $"{count / 1e6:0.0}M"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{count / 1e9:0.0}G"),
-    };
 }

@@ -1,5 +1,6 @@
 using MailProxy.Moves.Pins;
 using MailProxy.Moves.Room;
+using MailProxy.Runtime;
 
 namespace MailProxy.Moves.Bulk;
 
@@ -56,7 +57,7 @@ internal sealed class BulkMove : IAsyncDisposable
         {
             if (await Room.MeasureAsync(taker.Key, stop) is { FreeOctets: { } free } && taker.Sum(user => user.Octets) > free)
             {
-                notes.Add($"{taker.Key} has free space for only {BulkMoveReport.Size(free)}. Users who do not fit stay where they are.");
+                notes.Add($"{taker.Key} has free space for only {Amount.Size(free)}. Users who do not fit stay where they are.");
             }
         }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MailProxy.Runtime;
 
 namespace MailProxy.Moves.Bulk;
 
@@ -74,23 +75,16 @@ internal sealed class BulkMoveReport(MoveOutput output, TimeProvider time) : Com
     public void End(bool isDone, IReadOnlyCollection<(string User, string Reason)> failed, IReadOnlyCollection<string> remarks)
     {
         var sum = Sum;
-        var size = sum.OctetsDone == 0 ? "" : $", {Size(sum.OctetsDone)}";
+        var size = sum.OctetsDone == 0 ? "" : $", {Amount.Size(sum.OctetsDone)}";
         var total = string.Create(
             CultureInfo.InvariantCulture,
-            $"{sum.Done} users{size} moved in {Span(sum.Elapsed)}; no login waited longer than {_longestHold.TotalSeconds:0.0} s.");
+            $"{Amount.Of(sum.Done, "user")}{size} moved in {Span(sum.Elapsed)}; no login waited longer than {_longestHold.TotalSeconds:0.0} s.");
         Tell(
             string.Join('\n', [total, .. failed.Select(one => $"  not moved: {one.User}: {one.Reason}"), .. remarks]),
             new BulkMoveEnd(
                 isDone, sum.Done, sum.OctetsDone, Math.Round(sum.Elapsed.TotalSeconds, 1), Math.Round(_longestHold.TotalSeconds, 3),
                 [.. failed.Select(one => new UnmovedUser(one.User, one.Reason))], remarks));
     }
-
-    public static string Size(long octets) => octets switch
-    {
-        < 1024 * 1024 => string.Create(CultureInfo.InvariantCulture, $"{octets / 1024.0:0.0} KiB"),
-        < 1024L * 1024 * 1024 => string.Create(CultureInfo.InvariantCulture, $"{octets / 1048576.0:0.0} MiB"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{octets / 1073741824.0:0.0} GiB"),
-    };
 
     public static string Span(TimeSpan span) => span < TimeSpan.FromMinutes(1)
         ? string.Create(CultureInfo.InvariantCulture, $"{span.TotalSeconds:0.0} s")
@@ -104,7 +98,7 @@ internal sealed class BulkMoveReport(MoveOutput output, TimeProvider time) : Com
             ? $"about {Span(rest)} left, until {(time.GetLocalNow() + rest).ToString("HH:mm", CultureInfo.InvariantCulture)}" : "no estimate yet";
 
         // The sizes are unknown if a command copies the mail.
-        var size = sum.Octets == 0 ? "" : $"{Size(sum.OctetsDone)} of {Size(sum.Octets)}; ";
+        var size = sum.Octets == 0 ? "" : $"{Amount.Size(sum.OctetsDone)} of {Amount.Size(sum.Octets)}; ";
         Tell(
             string.Create(
                 CultureInfo.InvariantCulture,

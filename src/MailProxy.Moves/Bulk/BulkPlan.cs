@@ -1,4 +1,5 @@
 using System.Globalization;
+using MailProxy.Runtime;
 
 namespace MailProxy.Moves.Bulk;
 
@@ -49,18 +50,18 @@ internal sealed record BulkPlan(string Title)
 
         // Stores without a move API tell no sizes.
         var isSized = users.Any(user => user.Octets > 0);
-        string SizeOf(IEnumerable<Relocation> moves) => isSized ? $", {BulkMoveReport.Size(moves.Sum(user => user.Octets))}" : "";
-        var messages = isSized ? string.Create(CultureInfo.InvariantCulture, $", {users.Sum(user => user.Messages)} messages") : "";
+        string SizeOf(IEnumerable<Relocation> moves) => isSized ? $", {Amount.Size(moves.Sum(user => user.Octets))}" : "";
+        var messages = isSized ? string.Create(CultureInfo.InvariantCulture, $", {Amount.Of(users.Sum(user => user.Messages), "message")}") : "";
         var lines = new List<string>
         {
             Title,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"  {users.Count} users{messages}{SizeOf(users)} move{(least is { } span ? $"; at {rate} users per minute this takes at least {BulkMoveReport.Span(span)}" : "; an estimate of the time follows after the first moves")}"),
+                $"  {Amount.Of(users.Count, "user")}{messages}{SizeOf(users)} move{(least is { } span ? $"; at {rate} users per minute this takes at least {BulkMoveReport.Span(span)}" : "; an estimate of the time follows after the first moves")}"),
         };
         lines.AddRange(stores.Select(store => string.Create(
             CultureInfo.InvariantCulture,
-            $"  to {store.Store}: {store.Users.Count} users{SizeOf(store.Users)}; {store.Slots.Count} slots{(store.Slots.Count > 0 ? $" ({Ranges(store.Slots)})" : "")}")));
+            $"  to {store.Store}: {Amount.Of(store.Users.Count, "user")}{SizeOf(store.Users)}; {store.Slots.Count} slots{(store.Slots.Count > 0 ? $" ({Ranges(store.Slots)})" : "")}")));
         lines.AddRange(Refused.Take(RefusedLines).Select(resident => $"  cannot be moved: {resident.User}: {resident.Problem}"));
         if (Refused.Count > RefusedLines)
         {

@@ -1,4 +1,5 @@
 using MailProxy.Moves.Locating;
+using MailProxy.Runtime;
 
 namespace MailProxy.Moves.Bulk;
 
@@ -84,7 +85,7 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         var able = residents.Where(resident => resident.Problem is null).ToList();
         int Count(RouteReason reason) => able.Count(resident => resident.Decision.Reason == reason);
         return new BulkPlan(
-            $"{store} is to be drained: {residents.Count} users live there, {Count(RouteReason.Slot)} by their slot, {Count(RouteReason.Pin)} by a pin, {Count(RouteReason.DirectoryHome)} by their home in the directory, "
+            $"{store} is to be drained: {Amount.Of(residents.Count, "user lives", "users live")} there, {Count(RouteReason.Slot)} by their slot, {Count(RouteReason.Pin)} by a pin, {Count(RouteReason.DirectoryHome)} by their home in the directory, "
             + $"{Count(RouteReason.Domain)} by their domain; {interrupted.Count} moves were interrupted.")
         {
             Slots = table is null ? [] : SlotPlanner.Evacuate(table, store, weights),

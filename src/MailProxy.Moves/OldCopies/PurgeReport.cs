@@ -1,5 +1,6 @@
 using MailProxy.Moves.Bulk;
 using MailProxy.Routing;
+using MailProxy.Runtime;
 
 namespace MailProxy.Moves.OldCopies;
 
@@ -21,7 +22,7 @@ internal sealed class PurgeReport(MoveOutput output, bool isDryRun, TimeProvider
     public static string Describe(PurgeResult result, bool isDryRun)
     {
         var were = isDryRun ? "would be" : "were";
-        List<string> parts = [$"{result.Messages} messages ({BulkMoveReport.Size(result.Octets)}) {were} deleted"];
+        List<string> parts = [$"{result.Messages} messages ({Amount.Size(result.Octets)}) {were} deleted"];
         if (result.Brought > 0)
         {
             parts.Add($"{result.Brought} late messages {were} brought over first");
@@ -121,7 +122,7 @@ internal sealed class PurgeReport(MoveOutput output, bool isDryRun, TimeProvider
         }
 
         return $"{_sum.Copies} old copies {(isDryRun ? "would be" : "were")} purged: {_sum.Messages} messages, "
-            + $"{BulkMoveReport.Size(_sum.Octets)}, {_sum.SetAside} set aside{(HasFailures ? $"; {_sum.Failures} failed" : "")}.";
+            + $"{Amount.Size(_sum.Octets)}, {_sum.SetAside} set aside{(HasFailures ? $"; {_sum.Failures} failed" : "")}.";
     }
 
     private void TellProgress()

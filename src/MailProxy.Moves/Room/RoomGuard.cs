@@ -1,4 +1,5 @@
 using MailProxy.Moves.Bulk;
+using MailProxy.Runtime;
 
 namespace MailProxy.Moves.Room;
 
@@ -67,7 +68,7 @@ internal sealed class RoomGuard(MoveContext context, Action<string> say)
             if (_measured.GetValueOrDefault(store)?.FreeOctets - _taken.GetValueOrDefault(store) is { } left && !_counted.Contains(user))
             {
                 _taken[store] = octets <= left ? _taken.GetValueOrDefault(store) + octets : throw new MoveException(
-                    $"{store} has free space for {BulkMoveReport.Size(left)} more, and the user has {BulkMoveReport.Size(octets)}");
+                    $"{store} has free space for {Amount.Size(left)} more, and the user has {Amount.Size(octets)}");
                 _counted.Add(user);
             }
         }

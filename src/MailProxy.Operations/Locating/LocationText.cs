@@ -16,7 +16,7 @@ internal static class LocationText
         foreach (var (store, has, size) in RowsOf(location))
         {
             var newest = size?.Newest is { } date ? Diagnosis.Time(date) : null;
-            table.Add(store, has, $"{size?.Messages}", size is { Scripts: > 0 } ? $"{size.Scripts}" : null, size is null ? null : BulkMoveReport.Size(size.Octets), newest);
+            table.Add(store, has, $"{size?.Messages}", size is { Scripts: > 0 } ? $"{size.Scripts}" : null, size is null ? null : Amount.Size(size.Octets), newest);
         }
 
         string[] notes =

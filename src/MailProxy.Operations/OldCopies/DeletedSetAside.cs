@@ -18,7 +18,7 @@ public sealed record DeletedSetAside(
 
     internal override string ToText()
     {
-        var (files, size) = (Deleted.Count, BulkMoveReport.Size(Deleted.Sum(file => file.Octets)));
+        var (files, size) = (Deleted.Count, Amount.Size(Deleted.Sum(file => file.Octets)));
         var verb = DryRun ? "would be deleted" : "were deleted";
         List<string> lines =
         [

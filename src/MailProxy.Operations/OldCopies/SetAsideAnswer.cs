@@ -14,7 +14,7 @@ public sealed record SetAsideAnswer(IReadOnlyList<SetAsideFile> Files, IReadOnly
         foreach (var file in Files)
         {
             table.Add(
-                file.User, file.Store, Day(file.Time), $"{file.Messages}", $"{file.Scripts}", BulkMoveReport.Size(file.Octets),
+                file.User, file.Store, Day(file.Time), $"{file.Messages}", $"{file.Scripts}", Amount.Size(file.Octets),
                 file.Cause, Day(file.Restored), $"{file.Machine}:{file.Path}");
         }
 

@@ -35,7 +35,7 @@ public sealed record SessionsAnswer(IReadOnlyList<SessionLine> Sessions, int Tot
         {
             table.Add(
                 session.Node, session.Id, session.Protocol, TextTable.Age(session.Seconds), session.IsEnding ? session.Phase + ", ending" : session.Phase,
-                TextTable.Octets(session.BytesIn), TextTable.Octets(session.BytesOut), session.Client, session.User, session.Store, session.Why, session.Tls);
+                Amount.Size(session.BytesIn), Amount.Size(session.BytesOut), session.Client, session.User, session.Store, session.Why, session.Tls);
         }
 
         return $"{table}\n{(Sessions.Count == Total ? $"{Total} sessions." : $"{Sessions.Count} of {Total} sessions: --limit shows more of them.")}";
@@ -77,7 +77,7 @@ public sealed record KickAnswer(int Kicked, IReadOnlyList<KickedAt> Nodes) : Ans
 
     internal override string ToText() =>
         Kicked == 0 ? $"{User ?? Id} has no session{(Silent.Count > 0 ? " at the proxies that have answered" : "")}."
-            : $"{Kicked} {(Kicked == 1 ? "session" : "sessions")} of {User ?? Id} told to end.";
+            : $"{Amount.Of(Kicked, "session")} of {User ?? Id} told to end.";
 }
 
 public sealed record KickedAt(string Node, int? Kicked, string? Problem);

@@ -12,7 +12,7 @@ internal static class RoomOperations
     // A store that hangs must not hold up the list of stores.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(7);
 
-    public static string? Size(long? octets) => octets is { } known ? BulkMoveReport.Size(known) : null;
+    public static string? Size(long? octets) => octets is { } known ? Amount.Size(known) : null;
 
     /// <summary>Asks the reference stores, and takes the last measurement of the others.</summary>
     public static async Task<RoomReading> ReadAsync(ClusterView cluster, IEnumerable<StoreNode> stores, CancellationToken stop)

@@ -1,4 +1,5 @@
 using MailProxy.Moves;
+using MailProxy.Runtime;
 
 namespace MailProxy.WebConsole.Parts;
 
@@ -34,20 +35,12 @@ internal static class Words
         _ => string.Create(CultureInfo.InvariantCulture, $"{seconds / 86400:0.0} days"),
     };
 
-    public static string Octets(long octets) => octets switch
-    {
-        < 1000 => string.Create(CultureInfo.InvariantCulture, $"{octets} B"),
-        < 1_000_000 => string.Create(CultureInfo.InvariantCulture, $"{octets / 1e3:0.0} kB"),
-        < 1_000_000_000 => string.Create(CultureInfo.InvariantCulture, $"{octets / 1e6:0.0} MB"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{octets / 1e9:0.0} GB"),
-    };
-
     /// <summary>Returns null for a field that was left empty.</summary>
     public static string? Given(string? text) => string.IsNullOrWhiteSpace(text) ? null : text.Trim();
 
     public static string Number(long? count) => count?.ToString("N0", CultureInfo.InvariantCulture) ?? "-";
 
-    public static string Count(int count, string one, string many) => $"{Number(count)} {(count == 1 ? one : many)}";
+    public static string Count(int count, string one, string many) => Amount.Of(count, one, many, "N0");
 
     public static string Wait(TrafficCounts counts) => TrafficAnswer.Milliseconds(counts) is { } time ? string.Create(CultureInfo.InvariantCulture, $"{time:N0} ms") : "-";
 
@@ -78,13 +71,13 @@ internal static class Words
     /// <summary>Turns a report of an operation into text for display.</summary>
     public static string OfProgress(Answer report) => report switch
     {
-        MoveAnswer { Value: MoveStepLine { Messages: { } messages } } => $"{messages} {(messages == 1 ? "message" : "messages")} copied",
+        MoveAnswer { Value: MoveStepLine { Messages: { } messages } } => $"{Amount.Of(messages, "message")} copied",
         MoveAnswer { Value: MoveStepLine step } => $"{step.Step}: {step.Text}",
         HoldAnswer hold => $"{hold.User}: {hold.State}",
         _ => report.ToText()?.Trim() ?? "",
     };
 
-    public static string Size(long octets) => RoomOperations.Size(octets)!;
+    public static string Size(long octets) => Amount.Size(octets);
 
     /// <summary>Joins a refusal's reason and its detail, which often begins with the same words.</summary>
     public static string Of(AdminRefused login) => login.Detail.Length == 0 ? Of(login.Reason)

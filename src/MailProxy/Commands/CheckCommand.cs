@@ -43,7 +43,7 @@ internal static class CheckCommand
         if (ConfigurationLoader.IsClusterFile(ConfigFile.Read(file)) && !check.Connects && check.Overrides.Count == 0)
         {
             var machines = ClusterFile.Read(file).Machines.Count;
-            Console.Out.WriteLine($"{file}: a valid cluster file, with {machines} {(machines == 1 ? "machine" : "machines")}.");
+            Console.Out.WriteLine($"{file}: a valid cluster file, with {Amount.Of(machines, "machine")}.");
             Tell("Note", ["'mailproxy init cluster' also checks each node's configuration, before it writes anything."]);
             return 0;
         }

@@ -57,7 +57,7 @@ internal static class StoreDataCommand
     /// <summary>Returns a text such as "1,200 messages (35.2 MB)".</summary>
     public static string Describe(TransferCounts counts) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{counts.Messages:N0} {(counts.Messages == 1 ? "message" : "messages")} ({counts.Octets / 1e6:N1} MB)"
+        $"{Amount.Of(counts.Messages, "message", format: "N0")} ({Amount.Size(counts.Octets)})"
         + $"{(counts.Skipped > 0 ? $", and {counts.Skipped:N0} that were there already" : "")}{(counts.Checked > 0 ? $", {counts.Checked:N0} checked" : "")}"
         + $"{(counts.Healed > 0 ? $", {counts.Healed:N0} damaged ones replaced" : "")}{(counts.Damaged.Count > 0 ? $"; {counts.Damaged.Count:N0} damaged or passed over" : "")}");
 

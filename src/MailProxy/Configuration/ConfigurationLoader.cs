@@ -141,7 +141,7 @@ internal static class ConfigurationLoader
 
 /// <summary>A configuration cannot be used. The message lists all errors, one on each line.</summary>
 public sealed class InvalidConfigurationException(string source, IReadOnlyList<string> errors)
-    : Exception($"{source}: {errors.Count} {(errors.Count == 1 ? "error" : "errors")}\n{string.Join('\n', errors.Select(error => "  " + error))}")
+    : Exception($"{source}: {Amount.Of(errors.Count, "error")}\n{string.Join('\n', errors.Select(error => "  " + error))}")
 {
     /// <summary>All errors, each in the form <c>SETTING: what to do</c>.</summary>
     public IReadOnlyList<string> Errors => errors;

@@ -15,7 +15,7 @@ internal static class DevBanner
     /// <param name="stores">The stores that run in separate processes.</param>
     public static string Text(DevSettings settings, DevFiles files, IReadOnlyList<DevStoreProcess> stores) => $"""
 
-        A mail cluster is running: {settings.Stores} {(settings.Stores == 1 ? "store" : "stores")} behind {(settings.IsDemo ? "two proxies, with made-up users and traffic" : "one proxy")}. Everything is on 127.0.0.1; Ctrl-C ends it.
+        A mail cluster is running: {Amount.Of(settings.Stores, "store")} behind {(settings.IsDemo ? "two proxies, with made-up users and traffic" : "one proxy")}. Everything is on 127.0.0.1; Ctrl-C ends it.
 
           IMAP {settings.Port(143)}   IMAPS {settings.Port(993)}   POP3 {settings.Port(110)}   POP3S {settings.Port(995)}
           submission {settings.Port(587)}   submissions {settings.Port(465)}   MX {settings.Port(25)}   LMTP {settings.Port(24)}   ManageSieve {settings.Port(4190)}

@@ -17,7 +17,7 @@ internal sealed class ImportSummary(
         var unknown = homes.Where(home => stores.IsUnknown(home.Key)).Select(home => home.Key).ToList();
         string?[] lines =
         [
-            $"{source}: {Count(users.Count, "user")}",
+            $"{source}: {Amount.Of(users.Count, "user")}",
             Line("added", report.Added),
             Line("changed", report.Changed),
             Line("left as they are", report.Kept,
@@ -33,15 +33,13 @@ internal sealed class ImportSummary(
                 ? null : $"  homes: {string.Join(", ", homes.Select(home => $"{home.Key} ({home.Value.ToString(CultureInfo.InvariantCulture)})"))}",
             unknown.Count == 0 ? null : $"  Routing:Stores has no {string.Join(", ", unknown)}: their users get a temporary failure until you add it",
             imported.Ignored.Count == 0
-                ? null : $"  not imported: {string.Join(", ", imported.Ignored.Select(entry => $"{entry.Key} ({Count(entry.Value, "user")})"))}",
+                ? null : $"  not imported: {string.Join(", ", imported.Ignored.Select(entry => $"{entry.Key} ({Amount.Of(entry.Value, "user")})"))}",
             imported.Notes.Count == 0 ? null : $"  not carried over:\n    {string.Join("\n    ", imported.Notes)}",
             report.IsEmpty ? $"{target} is unchanged." : IsDryRun
                 ? $"Nothing was changed. Without --dry-run this is written to {target}." : $"Written to {target}.",
         ];
         return string.Join('\n', lines.OfType<string>());
     }
-
-    private static string Count(int number, string what) => string.Create(CultureInfo.InvariantCulture, $"{number} {what}{(number == 1 ? "" : "s")}");
 
     private static string? Line(string what, IReadOnlyList<string> names, string? remark = null) => names.Count == 0
         ? null

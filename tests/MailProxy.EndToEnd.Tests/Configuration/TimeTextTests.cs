@@ -1,5 +1,5 @@
 using System.Globalization;
-using MailProxy.Configuration.Reading;
+using MailProxy.Runtime;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Configuration;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MailProxy.Configuration.Reading;
+using MailProxy.Runtime;
 using MailProxy.Testing;
 using Xunit;
 

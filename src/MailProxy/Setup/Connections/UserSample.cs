@@ -47,7 +47,7 @@ internal sealed class UserSample(IRouter router, TrialReport report)
         if (found > 0)
         {
             var problem = unrouted.Count == 0 ? null : $"no known store for {unrouted.Count} of them, such as {unrouted[0]}";
-            report.Add($"the routes of {found} {(found == 1 ? "user" : "users")}", problem, Advice);
+            report.Add($"the routes of {Amount.Of(found, "user")}", problem, Advice);
         }
     }
 }

@@ -1,20 +1,22 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace MailProxy.Configuration.Reading;
+namespace MailProxy.Runtime;
 
 /// <summary>Reads times as people write them, such as <c>30s</c>, <c>5m</c> and <c>1h30m</c>, and .NET's <c>d.hh:mm:ss</c>.</summary>
-internal static partial class TimeText
+public static partial class TimeText
 {
     public const string Examples = "30s, 5m, 1h or 00:00:30";
 
     /// <param name="warning">An explanation of the text if people often misunderstand it, otherwise null.</param>
     public static bool TryRead(string text, out TimeSpan time, out string? warning)
     {
+        ArgumentNullException.ThrowIfNull(text);
         text = text.Trim();
         warning = null;
-        if (WithUnits().Match(text) is { Success: true } match)
+        if (TryReadUnits(text, out time))
         {
-            return TryAdd(match, out time);
+            return true;
         }
 
         if (!TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out time))
@@ -37,15 +39,17 @@ internal static partial class TimeText
         return true;
     }
 
-    private static bool TryAdd(Match match, out TimeSpan time)
+    /// <summary>Reads only numbers with units, such as <c>90min</c> or <c>1h30m</c>.</summary>
+    public static bool TryReadUnits(string? text, out TimeSpan time)
     {
+        var match = WithUnits().Match(text ?? "");
         var ticks = 0m;
         foreach (var (number, unit) in match.Groups["number"].Captures.Zip(match.Groups["unit"].Captures))
         {
             ticks += decimal.Parse(number.ValueSpan, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture) * TicksOf(unit.Value);
         }
 
-        var isInRange = ticks <= TimeSpan.MaxValue.Ticks;
+        var isInRange = match.Success && ticks <= TimeSpan.MaxValue.Ticks;
         time = isInRange ? TimeSpan.FromTicks((long)ticks) : default;
         return isInRange;
     }
