@@ -1,32 +1,16 @@
-using System.Collections.Concurrent;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging;
 
 namespace MailProxy.Routing.Tests;
 
-/// <summary>Keeps what was logged.</summary>
-internal sealed class RecordingLogger : ILogger, ILoggerFactory
+/// <summary>Keeps what was logged, also as the factory of all loggers.</summary>
+internal sealed class RecordingLogger : Testing.RecordingLogger, ILoggerFactory
 {
-    private readonly ConcurrentQueue<(LogLevel Level, string Text)> _lines = new();
+    public IReadOnlyList<string> Warnings => At(LogLevel.Warning);
 
-    public IReadOnlyList<string> Warnings => [.. _lines.Where(l => l.Level == LogLevel.Warning).Select(l => l.Text)];
+    public Task WaitForWarningAsync(string part) => WaitForAsync(LogLevel.Warning, part);
 
-    private event Action? Logged;
-
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-    {
-        _lines.Enqueue((logLevel, formatter(state, exception)));
-        Logged?.Invoke();
-    }
-
-    public Task WaitForWarningAsync(string part) => WaitForAsync(() => Warnings.Any(w => w.Contains(part, StringComparison.Ordinal)));
-
-    public Task WaitForInformationAsync(string part) =>
-        WaitForAsync(() => _lines.Any(l => l.Level == LogLevel.Information && l.Text.Contains(part, StringComparison.Ordinal)));
-
-    public bool IsEnabled(LogLevel logLevel) => true;
-
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
+    public Task WaitForInformationAsync(string part) => WaitForAsync(LogLevel.Information, part);
 
     public ILogger CreateLogger(string categoryName) => this;
 
@@ -38,20 +22,5 @@ internal sealed class RecordingLogger : ILogger, ILoggerFactory
     {
     }
 
-    private async Task WaitForAsync(Func<bool> wanted)
-    {
-        var met = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        void Look()
-        {
-            if (wanted())
-            {
-                met.TrySetResult();
-            }
-        }
-
-        Logged += Look;
-        Look();
-        await met.Task.WaitAsync(TimeSpan.FromSeconds(20));
-        Logged -= Look;
-    }
+    private Task WaitForAsync(LogLevel level, string part) => Eventually.TrueAsync(() => At(level).Any(text => text.Contains(part, StringComparison.Ordinal)));
 }

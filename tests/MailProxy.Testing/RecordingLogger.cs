@@ -1,33 +1,18 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Testing;
 
 namespace MailProxy.Testing;
 
 /// <summary>Stores log entries for asserts.</summary>
-public sealed class RecordingLogger : ILogger
+public class RecordingLogger : FakeLogger
 {
-    private readonly ConcurrentQueue<(LogLevel Level, string Text, Exception? Exception)> _entries = new();
+    public IReadOnlyList<(LogLevel Level, string Text, Exception? Exception)> Entries =>
+        [.. Collector.GetSnapshot().Select(record => (record.Level, record.Message, record.Exception))];
 
-    public IReadOnlyList<(LogLevel Level, string Text, Exception? Exception)> Entries => [.. _entries];
-
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
-
-    public bool IsEnabled(LogLevel logLevel) => true;
-
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        _entries.Enqueue((logLevel, formatter(state, exception), exception));
+    public IReadOnlyList<string> At(LogLevel level) => [.. Entries.Where(entry => entry.Level == level).Select(entry => entry.Text)];
 
     /// <summary>Returns a provider whose loggers all write here.</summary>
-    public ILoggerProvider AsProvider() => new Provider(this);
-
-    private sealed class Provider(RecordingLogger log) : ILoggerProvider
-    {
-        public ILogger CreateLogger(string categoryName) => log;
-
-        public void Dispose()
-        {
-            // The logger belongs to the test.
-        }
-    }
+    public ILoggerProvider AsProvider() => new FakeLoggerProvider(Collector);
 }
+
+public sealed class RecordingLogger<T> : RecordingLogger, ILogger<T>;

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using MailProxy.Directory.Providers.File;
 using MailProxy.Directory.Tests.Providers.File;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Scale;
@@ -18,7 +19,8 @@ public sealed class FileScaleTests
         Write(path, "store-1");
         ScaleSet.Tell($"file {new FileInfo(path).Length / 1_000_000} MB");
         var before = GC.GetTotalMemory(forceFullCollection: true);
-        await using var directory = new FileUserDirectory(new FileDirectoryOptions { Path = path }, new RecordingLogger(), TimeProvider.System);
+        await using var directory = new FileUserDirectory(
+            new FileDirectoryOptions { Path = path }, new RecordingLogger<FileUserDirectory>(), TimeProvider.System);
         var watch = Stopwatch.StartNew();
         await directory.StartAsync(CancellationToken.None);
         Assert.Null(directory.Unreadiness);

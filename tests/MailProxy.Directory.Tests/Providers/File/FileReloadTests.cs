@@ -1,4 +1,5 @@
 using MailProxy.Directory.Providers.File;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -8,7 +9,7 @@ namespace MailProxy.Directory.Tests.Providers.File;
 public sealed class FileReloadTests : IAsyncDisposable
 {
     private readonly TempFolder _folder = new();
-    private readonly RecordingLogger _logger = new();
+    private readonly RecordingLogger<FileUserDirectory> _logger = new();
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UtcNow);
     private readonly string _path;
     private FileUserDirectory? _directory;
@@ -45,7 +46,7 @@ public sealed class FileReloadTests : IAsyncDisposable
     {
         await StartAsync();
         Assert.Contains("cannot be read", _directory!.Unreadiness, StringComparison.Ordinal);
-        Assert.Single(_logger.Lines, line => line.Level == LogLevel.Error);
+        Assert.Single(_logger.Entries, line => line.Level == LogLevel.Error);
 
         Write("alice");
         Poll();
@@ -112,7 +113,7 @@ public sealed class FileReloadTests : IAsyncDisposable
         Assert.True(await KnowsAsync("alice"));
         Assert.Null(_directory!.Unreadiness);
         Assert.Contains("the previous version stays in use: line 1, /users/0/password: has no scheme", _directory.Notice, StringComparison.Ordinal);
-        var told = Assert.Single(_logger.Lines, line => line.Level == LogLevel.Error).Text;
+        var told = Assert.Single(_logger.Entries, line => line.Level == LogLevel.Error).Text;
         Assert.Contains("the previous version stays in use", told, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", told + _directory.Notice, StringComparison.Ordinal);
 
@@ -152,7 +153,7 @@ public sealed class FileReloadTests : IAsyncDisposable
         current.Check();
 
         Assert.Null(current.Problem);
-        Assert.DoesNotContain(_logger.Lines, line => line.Level == LogLevel.Error);
+        Assert.DoesNotContain(_logger.Entries, line => line.Level == LogLevel.Error);
     }
 
     [Fact]
@@ -167,7 +168,7 @@ public sealed class FileReloadTests : IAsyncDisposable
 
         Assert.True(await KnowsAsync("alice"));
         Assert.Contains("cannot be read", _directory!.Notice, StringComparison.Ordinal);
-        Assert.Single(_logger.Lines, line => line.Level == LogLevel.Error);
+        Assert.Single(_logger.Entries, line => line.Level == LogLevel.Error);
     }
 
     [Fact]
@@ -180,7 +181,7 @@ public sealed class FileReloadTests : IAsyncDisposable
         System.IO.File.SetLastWriteTimeUtc(_path, DateTime.UtcNow.AddMinutes(1));
         Poll();
 
-        Assert.Single(_logger.Lines);
+        Assert.Single(_logger.Entries);
     }
 
     private void Write(string user) => System.IO.File.WriteAllText(_path, UserFiles.With(UserFiles.User(user)));

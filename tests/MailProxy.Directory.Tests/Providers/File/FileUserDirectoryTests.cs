@@ -1,5 +1,6 @@
 using System.Text;
 using MailProxy.Directory.Providers.File;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -9,7 +10,7 @@ namespace MailProxy.Directory.Tests.Providers.File;
 public sealed class FileUserDirectoryTests : IAsyncLifetime
 {
     private readonly TempFolder _folder = new();
-    private readonly RecordingLogger _logger = new();
+    private readonly RecordingLogger<FileUserDirectory> _logger = new();
     private FileUserDirectory _directory = null!;
 
     public async ValueTask InitializeAsync()
@@ -106,7 +107,7 @@ public sealed class FileUserDirectoryTests : IAsyncLifetime
             }
         }
 
-        foreach ((var _, var text) in _logger.Lines)
+        foreach (var text in _logger.Entries.Select(entry => entry.Text + entry.Exception))
         {
             told.Append(text);
         }

@@ -1,6 +1,7 @@
 using System.Text;
 using MailProxy.Directory.Providers.File;
 using MailProxy.Directory.Tests.Providers.Sql;
+using MailProxy.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -25,7 +26,7 @@ public sealed class UserPasswordsTests : IAsyncLifetime
     {
         var path = _folder.File("users.json");
         await System.IO.File.WriteAllTextAsync(path, UserFiles.With(Users));
-        _directory = new FileUserDirectory(new FileDirectoryOptions { Path = path }, new RecordingLogger(), new FakeTimeProvider());
+        _directory = new FileUserDirectory(new FileDirectoryOptions { Path = path }, new RecordingLogger<FileUserDirectory>(), new FakeTimeProvider());
         await _directory.StartAsync(CancellationToken.None);
         Assert.Null(_directory.Unreadiness);
     }
@@ -65,7 +66,8 @@ public sealed class UserPasswordsTests : IAsyncLifetime
               {"name": "bob", "password": "*"},
               {"name": "carol", "password": "{PLAIN}secret", "mayActAs": ["alice"], "attributes": {"allowNets": "10.0.0.0/8"}}]}
             """);
-        await using var directory = new FileUserDirectory(new FileDirectoryOptions { Path = path }, new RecordingLogger(), TimeProvider.System);
+        await using var directory = new FileUserDirectory(
+            new FileDirectoryOptions { Path = path }, new RecordingLogger<FileUserDirectory>(), TimeProvider.System);
         await directory.StartAsync(CancellationToken.None);
         Assert.Equal(AuthenticationOutcome.Disabled, await directory.OutcomeAsync("alice", "secret"));
         Assert.Equal(AuthenticationOutcome.WrongPassword, await directory.OutcomeAsync("alice", "wrong"));

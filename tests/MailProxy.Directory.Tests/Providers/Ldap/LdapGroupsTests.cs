@@ -13,7 +13,7 @@ public sealed class LdapGroupsTests : IAsyncDisposable
     private const string Base = "dc=example,dc=org";
 
     private readonly LdapDouble _server = new();
-    private readonly LdapLines _lines = new();
+    private readonly RecordingLogger<LdapUserDirectory> _lines = new();
 
     public LdapGroupsTests()
     {
@@ -162,7 +162,7 @@ public sealed class LdapGroupsTests : IAsyncDisposable
             Assert.Equal(["alice@example.org", "bob@example.org"], (await LookUpAsync(directory, "team")).Users.Select(user => user.Name).Order());
         }
 
-        var line = Assert.Single(_lines.All, line => line.Level == LogLevel.Warning);
+        var line = Assert.Single(_lines.Entries, line => line.Level == LogLevel.Warning);
         Assert.Contains("team@example.org", line.Text, StringComparison.Ordinal);
         Assert.Contains("left@example.org", line.Text, StringComparison.Ordinal);
         Assert.Contains("cn=gone", line.Text, StringComparison.Ordinal);

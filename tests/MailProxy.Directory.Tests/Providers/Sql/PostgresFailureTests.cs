@@ -142,7 +142,7 @@ public sealed class PostgresFailureTests
     public async Task Revoked_permissions_are_reported_and_can_be_granted_again()
     {
         await using var server = await StartServerAsync();
-        var logger = new SqlRecordingLogger();
+        var logger = new RecordingLogger<SqlUserDirectory>();
         var options = new SqlDirectoryOptions { ConnectionString = server.Reader };
         await using var directory = SqlUserDirectory.PostgreSql(options, logger, TimeProvider.System);
         await directory.StartAsync(CancellationToken.None);

@@ -1,5 +1,6 @@
 using MailProxy.Directory.Providers.Sql;
 using MailProxy.Directory.Tests.Providers.File;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging;
 using Xunit;
 
@@ -28,7 +29,7 @@ public sealed class SqlAddressesTests : IDisposable
         """;
 
     private readonly TempFolder _folder = new();
-    private readonly SqlRecordingLogger _log = new();
+    private readonly RecordingLogger<SqlUserDirectory> _log = new();
 
     public SqlAddressesTests() => SqliteFile.Execute(Database, Tables);
 
