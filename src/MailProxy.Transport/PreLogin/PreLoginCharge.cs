@@ -155,13 +155,6 @@ public sealed class PreLoginCharge : IDisposable
     }
 }
 
-/// <summary>A session that can end with a temporary failure.</summary>
-public interface IEvictable
-{
-    /// <summary>Ends the session soon. It must not block.</summary>
-    void OnEvicted();
-}
-
 internal enum ChargeState
 {
     Ranked,
