@@ -23,6 +23,7 @@ public sealed record AuditAnswer(IReadOnlyList<AuditLine> Lines, IReadOnlyList<U
     {
         var table = new TextTable("TIME", "NODE", "OPERATOR", "CLIENT", "COMMAND", "RESULT");
         Lines.ToList().ForEach(line => table.Add(Diagnosis.Time(line.Time), line.Node, line.Operator, line.Client, line.Command, line.Result));
-        return Lines.Count == 0 ? "No audit line was found." : table.ToString();
+        var none = Gaps.Count + Unanswered.Count == 0 ? "No audit line was found." : "No audit line was found, but the search is incomplete.";
+        return Lines.Count == 0 ? none : table.ToString();
     }
 }

@@ -28,6 +28,8 @@ public sealed record NodeGap(string Node, GapCause Cause, DateTimeOffset? From, 
         var from = From is { } beginning ? OperatorZone.Format(beginning, zone) : "the beginning";
         var until = Until is { } end ? OperatorZone.Format(end, zone) : "now";
         var detail = Detail.Length == 0 ? "" : $" ({Detail.TrimEnd('.')})";
-        return $"The {records} of {Node} has a gap from {from} until {until}: {ReasonOf(Cause, Count)}{detail}. Search that proxy's log for this time.";
+        var caveat = Cause == GapCause.Interrupted ? " After a crash, it may lack its last lines too, so search the stores' logs as well." : "";
+        return $"The {records} of {Node} has a gap from {from} until {until}: {ReasonOf(Cause, Count)}{detail}. "
+            + $"Search that proxy's log for this time.{caveat}";
     }
 }

@@ -19,6 +19,8 @@ internal sealed class MailboxLimit(LimitOptions limits)
 
     public static RelayReply TooMany { get; } = new(452, "4.5.3 Too many recipients.");
 
+    public static RelayReply TooManyMailboxes { get; } = new(452, "4.5.3 Too many recipients: the earlier ones have led to too many mailboxes.");
+
     /// <summary>True if no further address may be looked up.</summary>
     public bool IsReached => _isFull || _work >= WorkFactor * _most;
 

@@ -36,7 +36,7 @@ internal sealed class RecipientExpansion(SessionContext session, RelayServices s
                 {
                     limit!.Close();
                     recipient.Found = null;
-                    recipient.Refuse(MailboxLimit.TooMany);
+                    recipient.Refuse(MailboxLimit.TooManyMailboxes);
                 }
             }
 

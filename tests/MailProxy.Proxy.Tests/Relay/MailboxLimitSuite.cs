@@ -12,7 +12,7 @@ namespace MailProxy.Proxy.Tests.Relay;
 public abstract class MailboxLimitSuite : IAsyncDisposable
 {
     private const string Taken = "250 2.1.5 OK";
-    private const string TooMany = "452 4.5.3 Too many recipients.";
+    private const string TooMany = "452 4.5.3 Too many recipients: the earlier ones have led to too many mailboxes.";
 
     private readonly ProxyRig _rig;
     private readonly Groups _groups = new();
@@ -36,7 +36,7 @@ public abstract class MailboxLimitSuite : IAsyncDisposable
         var client = await OpenAsync(protocol);
 
         Assert.All(await NameAsync(client, Enumerable.Repeat("a-1000", 1_000)), reply => Assert.Equal(Taken, reply));
-        Assert.Equal([TooMany], await NameAsync(client, ["a-1000"]));
+        Assert.Equal(["452 4.5.3 Too many recipients."], await NameAsync(client, ["a-1000"]));
 
         Assert.Equal(answers, (await SendAsync(client)).Count(reply => reply.StartsWith("250 ", StringComparison.Ordinal)));
         Assert.Single(_groups.Asked);
