@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using MailProxy.Transport.PreLogin;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace MailProxy.Http.Hosting;
@@ -15,6 +16,9 @@ internal sealed class PreLoginHttp(ConnectionContext connection, PipeReader inpu
 {
     private const int ConnectionBytes = 16 * 1024;
     private const int RequestBytes = 16 * 1024;
+
+    // With .NET's sockets, an answer that the client does not read stays in Kestrel's pipe, behind earlier ones.
+    private const int PipeBytes = 160 * 1024;
 
     private const int Http2Bytes = 48 * 1024;
 
@@ -171,7 +175,8 @@ internal sealed class PreLoginHttp(ConnectionContext connection, PipeReader inpu
 
     private async Task CountAsync(HttpContext context, RequestDelegate next)
     {
-        var size = SizeOf(context.Request);
+        var hasPipe = _http2 is null && connection.Features.Get<IConnectionSocketFeature>() is not null;
+        var size = SizeOf(context.Request) + (hasPipe ? PipeBytes : 0);
         lock (_gate)
         {
             _ofRequests += size;

@@ -6,7 +6,7 @@ namespace MailProxy.Transport.PreLogin;
 /// </summary>
 /// <param name="budget">The budget of connections without a login, in bytes.</param>
 /// <param name="heap">Returns the bytes on the heap, with garbage.</param>
-/// <param name="collect">Collects all generations.</param>
+/// <param name="collect">Collects all generations, and gives the free memory back to the system.</param>
 internal sealed class GarbageLimit(long budget, Func<long> heap, Action collect)
 {
     private long _ended;

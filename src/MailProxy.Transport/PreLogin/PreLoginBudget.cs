@@ -114,7 +114,7 @@ public sealed class PreLoginBudget : IDisposable
             _charges.Add(charge);
             _used += charge.Bytes;
             Rank(charge);
-            KeepLimit(charge);
+            KeepLimit(charge, charge.Bytes);
             if (!_isTicking)
             {
                 _isTicking = true;
@@ -145,7 +145,7 @@ public sealed class PreLoginBudget : IDisposable
 
             if (growth > 0)
             {
-                KeepLimit(charge);
+                KeepLimit(charge, growth);
             }
         }
     }
@@ -227,7 +227,7 @@ public sealed class PreLoginBudget : IDisposable
     private static PreLoginBudget ForProcess()
     {
         var limit = LimitFor(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-        var garbage = new GarbageLimit(limit, static () => GC.GetTotalMemory(forceFullCollection: false), GC.Collect);
+        var garbage = new GarbageLimit(limit, static () => GC.GetTotalMemory(forceFullCollection: false), UnusedMemory.ReleaseAll);
         return new(limit, TimeProvider.System, DescriptorCeiling.Scarce, garbage);
     }
 
@@ -261,11 +261,14 @@ public sealed class PreLoginBudget : IDisposable
         _charges.RemoveAt(_charges.Count - 1);
     }
 
-    private void KeepLimit(PreLoginCharge grown)
+    private void KeepLimit(PreLoginCharge grown, long growth)
     {
         // If evicted connections end more slowly than a flood replaces them, evicting older ones frees nothing. The flood then gets no more memory.
         var isBehind = _used + _leavingBytes > Limit + (Limit / 4);
-        if (isBehind && grown.Source is { IsFlooding: true })
+
+        // Nor does it get megabytes in exchange for others, because each exchange would leave as much garbage.
+        var isLeap = _used > Limit && growth > Source.MostOfOneLogin && grown.Source?.Bytes >= _sources.First?.Source!.Bytes / 2;
+        if ((isBehind || isLeap) && grown.Source is { IsFlooding: true })
         {
             Evict(grown, EvictionCause.Memory);
         }

@@ -90,7 +90,8 @@ public sealed class PreLoginBudgetTests : IDisposable
         Array.ForEach(flood, client => client.Charge.SpeakFor(At("198.51.100.1")));
         var single = Enter(_imap, "192.0.2.1", 1_500 * KB);
 
-        Enter(_imap, "192.0.2.2", 1_200 * KB);
+        Enter(_imap, "192.0.2.2", 600 * KB);
+        Enter(_imap, "192.0.2.3", 600 * KB);
 
         Assert.Equal([flood[0]], waiting.Concat(flood).Append(single).Where(client => client.IsEvicted));
     }
@@ -121,13 +122,21 @@ public sealed class PreLoginBudgetTests : IDisposable
     [Fact]
     public void A_flood_gets_no_memory_while_its_evicted_connections_have_not_ended()
     {
-        Client[] flood = [.. Enumerable.Range(0, 20).Select(number => Enter(_imap, $"10.0.0.{number}", MB))];
+        Client[] flood = [.. Enumerable.Range(0, 30).Select(_ => Enter(_imap, "10.0.0.1", 500 * KB))];
         Assert.True(flood[^1].IsEvicted);
         Assert.False(Enter(_imap, "192.0.2.1", 300 * KB).IsEvicted);
 
         Array.ForEach([.. flood.Where(client => client.IsEvicted)], client => client.Charge.Dispose());
 
-        Assert.False(Enter(_imap, "10.0.0.99", MB).IsEvicted);
+        Assert.False(Enter(_imap, "10.0.0.1", 500 * KB).IsEvicted);
+    }
+
+    [Fact]
+    public void A_connection_that_wants_as_many_megabytes_as_the_largest_does_not_get_them_in_exchange()
+    {
+        Client[] flood = [.. Enumerable.Range(0, 3).Select(number => Enter(_imap, $"10.0.0.{number}", 3 * MB))];
+
+        Assert.Equal([false, false, true], flood.Select(client => client.IsEvicted));
     }
 
     [Fact]

@@ -1,6 +1,4 @@
-using System.Runtime.InteropServices;
-
-namespace MailProxy.Proxy.Sessions;
+namespace MailProxy.Transport.Serving;
 
 /// <summary>Gives memory back to the system.</summary>
 public static class UnusedMemory
@@ -29,6 +27,18 @@ public static class UnusedMemory
     {
         // This call wakes the finalizer thread. That thread also frees the JIT compiler's spare memory, once the memory has been unused for two seconds.
         GC.WaitForPendingFinalizers();
+        TrimNative();
+    }
+
+    /// <summary>Gives back all that .NET's heap and OpenSSL do not use, without waiting for another thread.</summary>
+    internal static void ReleaseAll()
+    {
+        Compact();
+        TrimNative();
+    }
+
+    private static void TrimNative()
+    {
         if (HasGlibc)
         {
             _ = Trim(0);
