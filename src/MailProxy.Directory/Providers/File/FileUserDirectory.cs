@@ -12,6 +12,7 @@ public sealed class FileUserDirectory : IDirectoryProvider
     private readonly CurrentFile _current;
     private readonly ITimer _timer;
     private readonly PasswordChecks _checks = new();
+    private bool _isPolling;
     private int _disposed;
 
     public FileUserDirectory(
@@ -20,7 +21,7 @@ public sealed class FileUserDirectory : IDirectoryProvider
         ArgumentNullException.ThrowIfNull(options);
         var path = Path.GetFullPath(options.Path);
         _current = new CurrentFile(path, options.DefaultDomain, delimiters, options.TakeRead(), logger, time);
-        _timer = time.CreateTimer(_ => Poll(path, logger), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(_ => Poll(path, logger), null, Timeout.InfiniteTimeSpan, PollInterval);
     }
 
     public string? DefaultDomain => _current.Table?.DefaultDomain;
@@ -36,7 +37,7 @@ public sealed class FileUserDirectory : IDirectoryProvider
     public async ValueTask StartAsync(CancellationToken cancellationToken)
     {
         await Task.Run(_current.Check, cancellationToken);
-        _timer.Change(PollInterval, Timeout.InfiniteTimeSpan);
+        _timer.Change(PollInterval, PollInterval);
     }
 
     public async ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)
@@ -108,6 +109,12 @@ public sealed class FileUserDirectory : IDirectoryProvider
 
     private void Poll(string path, ILogger logger)
     {
+        // Reading a large file takes longer than the interval.
+        if (Interlocked.Exchange(ref _isPolling, true))
+        {
+            return;
+        }
+
         try
         {
             _current.Check();
@@ -118,8 +125,7 @@ public sealed class FileUserDirectory : IDirectoryProvider
             FileDirectoryLog.CheckFailed(logger, exception, path);
         }
 
-        // The timer is not periodic, because reading a large file takes longer than the interval.
-        _timer.Change(PollInterval, Timeout.InfiniteTimeSpan);
+        Volatile.Write(ref _isPolling, false);
     }
 
     // The password is always compared first, because a quick answer could reveal that an account is unknown or disabled.
