@@ -47,6 +47,10 @@ public static partial class TimeText
         foreach (var (number, unit) in match.Groups["number"].Captures.Zip(match.Groups["unit"].Captures))
         {
             ticks += decimal.Parse(number.ValueSpan, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture) * TicksOf(unit.Value);
+            if (ticks > TimeSpan.MaxValue.Ticks)
+            {
+                break;
+            }
         }
 
         var isInRange = match.Success && ticks <= TimeSpan.MaxValue.Ticks;
@@ -63,6 +67,6 @@ public static partial class TimeText
         _ => TimeSpan.TicksPerDay,
     };
 
-    [GeneratedRegex(@"^(?:(?<number>[0-9]{1,10}(?:\.[0-9]{1,7})?) ?(?<unit>ms|sec|s|min|m|h|d) ?)+$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^(?:(?<number>[0-9]{1,15}(?:\.[0-9]{1,7})?) ?(?<unit>ms|sec|s|min|m|h|d) ?)+$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex WithUnits();
 }
