@@ -20,7 +20,7 @@ public sealed class GapAnswerTests
         {
             var warnings = answer.Warnings(isChange: false).Distinct().ToList();
             Assert.Equal((1, gaps.Length), (answer.ExitCode, warnings.Count));
-            Assert.All(warnings, warning => Assert.Matches("^The .* of proxy-1 has a gap from 1970-01-01 00:00:00Z until now: .*time.$", warning));
+            Assert.All(warnings, warning => Assert.Matches("^The .* of proxy-1 has a gap from 1970-01-01 00:00:00Z until now: .*for this time", warning));
         }
 
         Assert.Contains("incomplete", new MailAnswer([], false, [], []) { Gaps = gaps }.ToText(), StringComparison.Ordinal);

@@ -34,7 +34,9 @@ public sealed class DiagnosisTests
     [Fact]
     public void An_address_that_is_blocked_for_guesses_at_others_is_unblocked_too() => Assert.EndsWith(
         "To let the user in: mailproxy user unblock alice@example.org --client 192.0.2.1 --config F",
-        Diagnose(Node([Refused("throttled", 1, "Thunderbird 128.5")], [HeldBack("too many wrong passwords from this address")])).Sentence,
+        Diagnose(Node(
+            [Refused("throttled", 1, "Thunderbird 128.5")],
+            [HeldBack("too many wrong passwords from this address") with { Code = AdminCodes.AddressBlocked }])).Sentence,
         StringComparison.Ordinal);
 
     [Fact]
