@@ -6,8 +6,8 @@ namespace MailProxy.Directory.Providers.File;
 /// </summary>
 public sealed class FileUserDirectory : IDirectoryProvider
 {
-    /// <summary>The time between two checks. It can be short, because a check of an unchanged file only reads its time stamp.</summary>
-    internal static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    /// <summary>The pause between two checks. It is short, because a script may log in right after <c>user add</c>. A check only reads the time stamp.</summary>
+    internal static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly CurrentFile _current;
     private readonly ITimer _timer;
@@ -125,6 +125,7 @@ public sealed class FileUserDirectory : IDirectoryProvider
             FileDirectoryLog.CheckFailed(logger, exception, path);
         }
 
+        _timer.Change(PollInterval, PollInterval);
         Volatile.Write(ref _isPolling, false);
     }
 
