@@ -37,7 +37,10 @@ public sealed class PinsTests
         Assert.Contains("Pins: 2 (1 held, 1 plain)", await cluster.RunAsync(0, "pins"), StringComparison.Ordinal);
         var output = await cluster.RunAsync(0, ["pins", "prune", "--write", .. Writing]);
         Assert.Contains("Homes written: 1. Pins removed: 0.", output, StringComparison.Ordinal);
-        Assert.Contains("second: without the pin, the directory leads to store-3", output, StringComparison.Ordinal);
+
+        // The first proxy may not have read the new home yet.
+        await Eventually.TrueAsync(async () =>
+            (await cluster.RunAsync(0, "pins", "prune")).Contains("second: without the pin, the directory leads to store-3", StringComparison.Ordinal));
 
         File.Copy(cluster.FileOf("users.json"), cluster.FileOf("copy.json"), overwrite: true);
         await Eventually.TrueAsync(async () => (int)JsonNode.Parse(await cluster.PrintAsync("pins", "prune", "--dry-run", "--json"))!["removed"]! == 1);

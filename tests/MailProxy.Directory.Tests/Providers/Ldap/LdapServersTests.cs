@@ -214,8 +214,10 @@ public sealed class LdapServersTests
         Assert.Equal(AuthenticationOutcome.Authenticated, (await directory.LoginUntilAsync(AuthenticationOutcome.Authenticated, "alice", "secret")).Outcome);
 
         // A bind with an empty password would be an anonymous bind.
-        await System.IO.File.WriteAllTextAsync(server.PasswordFile, "\n", TestContext.Current.CancellationToken);
-        await using var other = await Directories.StartAsync(Directories.Options(server));
+        var options = Directories.Options(server);
+        options.BindPasswordFile += ".empty";
+        await System.IO.File.WriteAllTextAsync(options.BindPasswordFile, "\n", TestContext.Current.CancellationToken);
+        await using var other = await Directories.StartAsync(options);
         Assert.Contains("is empty", other.Unreadiness, StringComparison.Ordinal);
     }
 
