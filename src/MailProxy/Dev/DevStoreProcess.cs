@@ -18,7 +18,11 @@ internal sealed class DevStoreProcess : IAsyncDisposable
     private DevStoreProcess(string name, string configuration)
     {
         Name = name;
-        _process = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, ArgumentsFor(configuration)) { RedirectStandardInput = true })!;
+        var start = new ProcessStartInfo(Environment.ProcessPath!, ArgumentsFor(configuration)) { RedirectStandardInput = true };
+
+        // This setting is meant for the proxy of the cluster. A store would refuse it.
+        start.Environment.Remove(ConfigurationLoader.EnvironmentPrefix + nameof(ProxyConfig.Rehearsal));
+        _process = Process.Start(start)!;
         _ = TellEndAsync(configuration);
     }
 
