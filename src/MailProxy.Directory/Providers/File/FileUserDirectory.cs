@@ -6,7 +6,7 @@ namespace MailProxy.Directory.Providers.File;
 /// </summary>
 public sealed class FileUserDirectory : IDirectoryProvider
 {
-    /// <summary>The pause between two checks. It is short, because a script may log in right after <c>user add</c>. A check only reads the time stamp.</summary>
+    /// <summary>The pause between two checks of the time stamp. It is short, because a script may log in right after <c>user add</c>.</summary>
     internal static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly CurrentFile _current;
