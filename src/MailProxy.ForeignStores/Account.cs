@@ -14,6 +14,7 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
     private readonly MarkOwner _marks = new(node.Id);
     private KeptSession<ImapClient>? _imap;
     private KeptSession<SieveClient>? _sieve;
+    private bool? _isDovecot;
 
     public Doveadm? Doveadm => doveadm;
 
@@ -81,7 +82,14 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
 
     public Task<T> ByImapAsync<T>(Func<ImapSession, Task<T>> work, CancellationToken stop)
     {
-        Task<T> InSessionAsync(ImapClient imap) => work(new(imap, Kind == StoreKind.Dovecot) { Hidden = Hidden, Marks = _marks, Skipped = Skipped });
+        async Task<T> InSessionAsync(ImapClient imap) => await work(new(imap, Kind == StoreKind.Dovecot)
+        {
+            IsDovecot = _isDovecot ??= Kind == StoreKind.Dovecot || (Kind == StoreKind.Imap && await AnswersAsDovecotAsync(imap, stop)),
+            CountLines = doveadm is null ? null : (folder, uid) => doveadm.CountLinesAsync(name, folder, uid, stop),
+            Hidden = Hidden,
+            Marks = _marks,
+            Skipped = Skipped,
+        });
         return NameErrorsAsync("IMAP", () => UseAsync(MailProtocol.Imap, _imap, wire => new ImapClient(wire), InSessionAsync, stop));
     }
 
@@ -191,6 +199,14 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
                 $"the UIDVALIDITY of {PrintableText.Of(changed.Path)} changes from one check to the next, so no copy can keep its UIDs. "
                 + $"See whether {node.Id} can write its indexes, or move the user with --via");
         }
+    }
+
+    // Only a Dovecot knows this item.
+    private static async Task<bool> AnswersAsDovecotAsync(ImapClient imap, CancellationToken stop)
+    {
+        var hasGuid = false;
+        await imap.RunAsync("STATUS INBOX (X-GUID)", "STATUS", data => hasGuid = data is [_, var items] && items.ItemOf("X-GUID") is not null, stop);
+        return hasGuid;
     }
 
     private async Task ReadEachFolderAsync(

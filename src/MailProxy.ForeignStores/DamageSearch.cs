@@ -94,7 +94,7 @@ internal sealed class DamageSearch(Account account, bool readsToEnd)
         }
     }
 
-    private async Task<string?> ReadAsync(ImapSession session, uint[] uids, CancellationToken stop)
+    private async Task<string?> ReadAsync(ImapSession session, Folder folder, uint[] uids, CancellationToken stop)
     {
         // Some servers hand out nothing for a message whose file is gone.
         var awaited = new HashSet<uint>();
@@ -103,7 +103,7 @@ internal sealed class DamageSearch(Account account, bool readsToEnd)
         using var digest = new MailDigest();
         await using var content = new DigestStream(digest, Stream.Null);
         var set = string.Join(',', uids);
-        var wanted = account.Kind == StoreKind.Dovecot ? "UID RFC822.SIZE X-GUID" : "UID RFC822.SIZE";
+        var wanted = session.IsDovecot ? "UID RFC822.SIZE X-GUID" : "UID RFC822.SIZE";
         var answer = await session.Imap.RunAsync($"UID FETCH {set} ({wanted})", "FETCH", TakeSize, stop);
         if (answer.Status == "BAD")
         {
@@ -148,15 +148,14 @@ internal sealed class DamageSearch(Account account, bool readsToEnd)
 
         Task<Stream> Open(int length) => Task.FromResult(content.Begin(Stream.Null));
 
-        Task TakeContent(ImapData items)
+        async Task TakeContent(ImapData items)
         {
-            isCutOff |= MaildirSizes.IsCutOff(fileSizes.GetValueOrDefault(items.NumberOf("UID")), content);
+            var uid = items.NumberOf("UID");
+            isCutOff |= await session.IsCutOffAsync(folder, uid, fileSizes.GetValueOrDefault(uid), content);
             if (content.Octets > 0)
             {
-                awaited.Remove(items.NumberOf("UID"));
+                awaited.Remove(uid);
             }
-
-            return Task.CompletedTask;
         }
     }
 
@@ -186,7 +185,7 @@ internal sealed class DamageSearch(Account account, bool readsToEnd)
             await session.ExamineAsync(folder, stop);
             try
             {
-                return await ReadAsync(session, uids, stop);
+                return await ReadAsync(session, folder, uids, stop);
             }
             catch (MoveException exception) when (exception is { Cause: null, InnerException: not OperationCanceledException })
             {

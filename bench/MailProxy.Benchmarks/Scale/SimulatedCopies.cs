@@ -28,7 +28,7 @@ internal sealed class SimulatedCopies(IReadOnlyDictionary<string, string> mail, 
 
     public Task<PurgeResult> PurgeAsync(PurgeOrder order, CancellationToken stop) => throw NoMail();
 
-    public Task<bool> TryFreeAsync(string user, CancellationToken stop) => throw NoMail();
+    public Task<bool> TryFreeAsync(ReleaseOrder order, CancellationToken stop) => throw NoMail();
 
     public Task<MergeResult?> MergeAsync(
         UserCopies copies, bool all, LockCheck requireRoute, TextWriter notes, CancellationToken stop) => throw NoMail();

@@ -219,11 +219,11 @@ internal sealed class ContentReader
             return Task.FromResult(sink.Begin(new MemoryStream(content)));
         }
 
-        Task Take(ImapData items)
+        async Task Take(ImapData items)
         {
             var sum = digest.End();
             var uid = items.NumberOf("UID");
-            if (!MaildirSizes.IsCutOff(batch.Find(mail => mail.Uid == uid)?.Message.FileSize ?? 0, sink))
+            if (!await session.IsCutOffAsync(batch[0].Folder, uid, batch.Find(mail => mail.Uid == uid)?.Message.FileSize ?? 0, sink))
             {
                 read[uid] = (sum, length, content, items);
             }
@@ -232,8 +232,6 @@ internal sealed class ContentReader
             {
                 NoteOwn(sum);
             }
-
-            return Task.CompletedTask;
         }
     }
 

@@ -47,6 +47,19 @@ internal sealed class DovecotFiles(Doveadm doveadm, string user)
     /// <summary>The INBOX must exist.</summary>
     public async Task<MailFormat> FormatAsync(CancellationToken stop) => _format ??= await FindFormatAsync(stop);
 
+    /// <summary>True if an mdbox has a file with mail, in whatever namespace.</summary>
+    public async Task<bool> HasMdboxMailAsync(CancellationToken stop)
+    {
+        if (await FormatAsync(stop) != MailFormat.Mdbox || await PathsAsync("mailbox", ["INBOX"], stop) is not [var inbox])
+        {
+            return false;
+        }
+
+        var answer = await RunAsync("fsIter", new() { ["path"] = $"{DboxRootOf(inbox)}/storage/" }, stop);
+        var rows = answer.Rows as JsonArray ?? throw new MoveException($"doveadm fs iter ended with {answer.Exit}. See Dovecot's log");
+        return rows.Any(row => $"{row?["path"]}".StartsWith("m.", StringComparison.Ordinal));
+    }
+
     /// <summary>Returns a path for each folder, or none if the store has no paths of this type.</summary>
     /// <param name="type">As <c>doveadm mailbox path -t</c> takes it.</param>
     public async Task<List<string>> PathsAsync(string type, IReadOnlyList<string> folders, CancellationToken stop)

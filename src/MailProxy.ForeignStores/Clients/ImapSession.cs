@@ -6,7 +6,7 @@ using static MailProxy.ForeignStores.Clients.ImapClient;
 namespace MailProxy.ForeignStores.Clients;
 
 /// <summary>A move's IMAP session at one store. Every method throws <see cref="MoveException"/> if the store refuses or does not answer.</summary>
-/// <param name="hasGuids">True for a Dovecot.</param>
+/// <param name="hasGuids">True for a Dovecot with doveadm.</param>
 internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
 {
     private const int MaxFolders = 100_000;
@@ -18,6 +18,12 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
     private readonly Dictionary<string, string> _flags = [];
 
     public ImapClient Imap => imap;
+
+    /// <summary>Also without doveadm.</summary>
+    public bool IsDovecot { get; init; }
+
+    /// <summary>Null without doveadm. See <see cref="Doveadm.CountLinesAsync"/>.</summary>
+    public Func<Folder, uint, Task<long?>>? CountLines { get; init; }
 
     /// <summary>Picks the folders that are not the user's own, although NAMESPACE does not say so.</summary>
     public HiddenNamespaces? Hidden { get; init; }
@@ -54,6 +60,10 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
         var reader = new ImapArgumentReader(Encoding.Latin1.GetBytes($"\"{items.ValueOf("INTERNALDATE")}\""));
         return ImapDate.TryReadDateTime(ref reader, out var date) ? date : null;
     }
+
+    /// <summary>True unless the message that has just been read is shown to be whole. See <see cref="MaildirSizes"/>.</summary>
+    public ValueTask<bool> IsCutOffAsync(Folder folder, uint uid, uint fileSize, DigestStream read) =>
+        MaildirSizes.IsCutOffAsync(fileSize, read, () => CountLines?.Invoke(folder, uid) ?? Task.FromResult<long?>(null));
 
     /// <summary>Lists the user's own folders and their messages.</summary>
     /// <param name="withMessages">False to read only names and counters.</param>
@@ -463,8 +473,12 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
         return gaps.Zip(gaps.Skip(1)).Where(gap => gap.First + 1 < gap.Second).Select(gap => $"{gap.First + 1}:{gap.Second - 1}");
     }
 
-    private string ListCommand(Folder folder, string uids, bool withGuids) =>
-        $"UID FETCH {uids} (UID FLAGS RFC822.SIZE {(withGuids ? "X-GUID" : "INTERNALDATE")}{(ListsModSeqs && folder.HighestModSeq > 0 ? " MODSEQ" : "")})";
+    private string ListCommand(Folder folder, string uids, bool withGuids)
+    {
+        // Without doveadm, a GUID serves only as the name of a Maildir's file.
+        var identity = withGuids ? "X-GUID" : IsDovecot && !hasGuids ? "INTERNALDATE X-GUID" : "INTERNALDATE";
+        return $"UID FETCH {uids} (UID FLAGS RFC822.SIZE {identity}{(ListsModSeqs && folder.HighestModSeq > 0 ? " MODSEQ" : "")})";
+    }
 
     private async Task<List<Message>> ListMessagesAsync(Folder folder, uint expected, bool withGuids, CancellationToken stop)
     {
@@ -505,7 +519,7 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false)
                 var guid = items.ValueOf("X-GUID");
                 messages.Add(new(uid, SharedTextOf(items.ItemOf("FLAGS")?.Items ?? []), modSeq, size)
                 {
-                    Guid = guid is null or "" or "NIL" ? 0 : DigestOf(guid, size, sha256),
+                    Guid = !withGuids || guid is null or "" or "NIL" ? 0 : DigestOf(guid, size, sha256),
                     FileSize = MaildirSizes.FileSizeOf(guid, size),
                     Date = items.ValueOf("INTERNALDATE")?.GetHashCode(StringComparison.Ordinal) ?? 0,
                     HasOddDate = IsOdd(items.ValueOf("INTERNALDATE")),

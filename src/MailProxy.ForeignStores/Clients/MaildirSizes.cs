@@ -8,7 +8,7 @@ namespace MailProxy.ForeignStores.Clients;
 /// </summary>
 internal static partial class MaildirSizes
 {
-    public const string CutOff = "the W= in its file's name is too small, so the store cuts it off";
+    public const string CutOff = "the W= in its file's name seems too small, so the store may cut it off";
 
     /// <summary>Returns the size of the file, or 0 unless the store has taken the message's size from the name.</summary>
     public static uint FileSizeOf(string? guid, uint size)
@@ -21,17 +21,22 @@ internal static partial class MaildirSizes
         return NumberOf(WireSize().Match(guid)) == size ? NumberOf(FileSize().Match(guid)) : 0;
     }
 
-    /// <summary>True if the message that has just been read is only a part of a file of this size.</summary>
-    public static bool IsCutOff(uint fileSize, DigestStream read)
+    /// <summary>True unless the message that has just been read is shown to be all of a file of this size.</summary>
+    /// <param name="countLines">Counts the line feeds of the file itself. Returns null if the store has no way to.</param>
+    public static async ValueTask<bool> IsCutOffAsync(uint fileSize, DigestStream read, Func<Task<long?>> countLines)
     {
         if (fileSize > read.Octets)
         {
             return true;
         }
 
-        // A whole message need not end with a line end, and its file may have both kinds of them. Only both together are suspect.
-        var fitsFile = fileSize == read.Octets || fileSize <= read.Octets - read.Lines;
-        return !fitsFile && !read.EndsLine;
+        if (fileSize == read.Octets || fileSize <= read.Octets - read.Lines)
+        {
+            return false;
+        }
+
+        // The file may have both kinds of line ends. The sizes do not tell that from a cut after a line.
+        return !read.EndsLine || await countLines() != read.Lines;
     }
 
     [GeneratedRegex(",S=([0-9]+)")]

@@ -52,20 +52,20 @@ internal sealed class ForeignCopies(ForeignStoreAccess access, MoveContext conte
         return await new Purge(context, order, old, live).RunAsync(stop);
     }
 
-    public async Task<bool> TryFreeAsync(string user, CancellationToken stop)
+    public async Task<bool> TryFreeAsync(ReleaseOrder order, CancellationToken stop)
     {
-        var account = await access.FindAccountAsync(context, store, user, stop);
-        if (account.Doveadm is not null)
+        var account = await access.FindAccountAsync(context, store, order.User, stop);
+        if (account.Files is not { } files)
         {
-            await DeletionGate.FreeExpungedAsync(account, stop);
-            return true;
+            // With mdbox, a Dovecot keeps expunged mail until somebody runs doveadm purge.
+            return !await account.ByImapAsync(session => Task.FromResult(session.IsDovecot), stop);
         }
 
-        // Only a Dovecot knows this item. With mdbox, it keeps expunged mail until somebody runs doveadm purge.
-        var isDovecot = false;
-        void Take(ImapData[] data) => isDovecot = data is [_, var items] && items.ItemOf("X-GUID") is not null;
-        await account.ByImapAsync(session => session.Imap.RunAsync("STATUS INBOX (X-GUID)", "STATUS", Take, stop), stop);
-        return !isDovecot;
+        await DeletionGate.FreeExpungedAsync(account, stop);
+
+        // lazy_expunge may keep mail in a namespace that no listing shows. Only another Dovecot can share its attachments.
+        var mayShare = order.IsPurge && StoreKinds.Of(order.Live) != StoreKind.Reference;
+        return !(mayShare && await files.HasMdboxMailAsync(stop));
     }
 
     public async Task<MergeResult?> MergeAsync(

@@ -397,21 +397,21 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
                 await WriteLengthAsync(body, length, stop);
                 return content.Begin(body);
             },
-            items =>
+            async items =>
             {
                 if (!wanted.Remove(items.NumberOf("UID"), out var message))
                 {
                     throw new MoveException("the store sent a message that was not asked for");
                 }
 
-                if (MaildirSizes.IsCutOff(message.FileSize, content))
+                if (await session.IsCutOffAsync(folder, message.Uid, message.FileSize, content))
                 {
                     throw new MoveException($"UID {message.Uid}: {MaildirSizes.CutOff}");
                 }
 
                 pushed[message.Uid] = digest.End();
                 source.Contents.Remember(new(folder, message) { Digest = pushed[message.Uid] });
-                return WriteAsync(body, message, ImapSession.DateOf(items), stop);
+                await WriteAsync(body, message, ImapSession.DateOf(items), stop);
             },
             stop);
         if (!ImapClient.TellsOfExpunge(answer))

@@ -34,7 +34,7 @@ internal interface IStoreCopies
     Task<PurgeResult> PurgeAsync(PurgeOrder order, CancellationToken stop);
 
     /// <summary>Makes the store free the files of the user's deleted mail. Returns false if it may do so only later.</summary>
-    Task<bool> TryFreeAsync(string user, CancellationToken stop);
+    Task<bool> TryFreeAsync(ReleaseOrder order, CancellationToken stop);
 
     /// <summary>
     /// Adds this store's mail to the live mailbox, and leaves it as an old copy. Returns null if it is one already, to

@@ -110,12 +110,12 @@ internal sealed class ReferenceCopies(MoveContext context, StoreNode store) : IS
         return mail;
     }
 
-    public async Task<bool> TryFreeAsync(string user, CancellationToken stop)
+    public async Task<bool> TryFreeAsync(ReleaseOrder order, CancellationToken stop)
     {
         var began = context.Time.GetTimestamp();
         while (true)
         {
-            var isBehind = (await Clients.AskAsync(store, client => client.CopiesAsync(user, stop))).IsMaildirBehind;
+            var isBehind = (await Clients.AskAsync(store, client => client.CopiesAsync(order.User, stop))).IsMaildirBehind;
             if (!isBehind || context.Time.GetElapsedTime(began) >= MaildirTimeout)
             {
                 return !isBehind;

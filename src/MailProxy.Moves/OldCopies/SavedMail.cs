@@ -61,7 +61,7 @@ internal sealed class SavedMail(MoveContext context)
 
         // The deletion must be over, also on the disk, before the look at the live mailbox proves anything.
         await new StrayBackups(context, order.Notes).RequireNoneAsync(order.User, order.Store, TimeSpan.Zero, order.Move, stop);
-        var isFreed = await context.CopiesAt(context.ServerOf(order.Store, order.User, null)).TryFreeAsync(order.User, stop);
+        var isFreed = await context.CopiesAt(context.ServerOf(order.Store, order.User, null)).TryFreeAsync(order, stop);
 
         var release = new Release(context, order, isFreed, ContentsOfAsync);
         try

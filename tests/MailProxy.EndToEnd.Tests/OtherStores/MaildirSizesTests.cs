@@ -19,29 +19,32 @@ public sealed class MaildirSizesTests
         Assert.Equal(expected, MaildirSizes.FileSizeOf(name, size: 100));
 
     [Fact]
-    public async Task No_whole_message_counts_as_cut_off_and_each_cut_within_a_line_does()
+    public async Task No_whole_message_counts_as_cut_off_and_each_cut_does()
     {
         var random = new Random(1);
         for (var round = 0; round < 500; round++)
         {
-            var lines = Enumerable.Range(0, random.Next(1, 9)).Select(_ => new string('x', random.Next(2, 30))).ToList();
+            var lines = Enumerable.Range(0, random.Next(1, 30)).Select(_ => new string('x', random.Next(2, 9))).ToList();
             var file = string.Join('\n', lines) + (random.Next(2) == 0 ? "\n" : "");
             var sent = file.Replace("\n", "\r\n", StringComparison.Ordinal);
             var part = sent[..random.Next(1, sent.TrimEnd().Length)];
 
-            Assert.False(await IsCutOffAsync(file.Length, sent));
-            Assert.False(await IsCutOffAsync(sent.Length, sent));
-            Assert.False(await IsCutOffAsync(0, part));
+            Assert.False(await IsCutOffAsync(file, sent));
+            Assert.False(await IsCutOffAsync(sent, sent));
+            Assert.False(await IsCutOffAsync("", part));
 
             // If W= equals S=, Dovecot hands out the file as it is.
-            if (part.Length < file.Length || (part.Length > file.Length && part[^1] == 'x'))
-            {
-                Assert.True(await IsCutOffAsync(file.Length, part), $"round {round}");
-            }
+            Assert.True(part.Length == file.Length || await IsCutOffAsync(file, part), $"round {round}");
         }
     }
 
-    private static async Task<bool> IsCutOffAsync(int fileSize, string sent)
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task A_file_with_both_kinds_of_line_ends_is_whole_only_if_its_lines_can_be_counted(bool canCount, bool expected) =>
+        Assert.Equal(expected, await IsCutOffAsync("a\nb\r\nc\n", "a\r\nb\r\nc\r\n", canCount));
+
+    private static async Task<bool> IsCutOffAsync(string file, string sent, bool canCount = true)
     {
         using var digest = new MailDigest();
         await using var read = new DigestStream(digest, Stream.Null);
@@ -50,6 +53,6 @@ public sealed class MaildirSizesTests
             await read.WriteAsync(piece, TestContext.Current.CancellationToken);
         }
 
-        return MaildirSizes.IsCutOff((uint)fileSize, read);
+        return await MaildirSizes.IsCutOffAsync((uint)file.Length, read, () => Task.FromResult<long?>(canCount ? file.Count('\n') : null));
     }
 }

@@ -141,9 +141,29 @@ public sealed class OddMailboxTests(MixedCluster stores) : IClassFixture<MixedCl
         var refusal = await stores.RunAsync(1, "user", "move", user, to, "--accept-new-uidls");
         await stores.MoveAsync(user, await stores.DovecotAsync("other-maildir"), "--skip-damaged", "--accept-new-uidls");
 
-        Assert.Contains("UID 2 of INBOX (the W= in its file's name is too small", refusal, StringComparison.Ordinal);
+        Assert.Contains("UID 2 of INBOX (the W= in its file's name seems too small", refusal, StringComparison.Ordinal);
         Assert.Contains("cannot read UID 2", await stores.RunAsync(1, "user", "purge", user, "--from", from), StringComparison.Ordinal);
         Assert.Single(System.IO.Directory.GetFiles(Path.GetDirectoryName(file)!, "1600000001.*"));
+    }
+
+    [Theory]
+    [InlineData("maildir", true, "UID 2 of INBOX (the W=")]
+    [InlineData("no-doveadm", false, "UID 1 of INBOX (the W=")]
+    public async Task A_cut_after_a_line_is_told_from_a_file_with_both_kinds_of_line_ends_or_both_are_refused(string id, bool hasDoveadm, string named)
+    {
+        var from = await stores.DovecotAsync(id, hasDoveadm: hasDoveadm);
+        var user = await stores.TakeUserAsync(from);
+        await stores.DoveadmAsync(from, "mailbox", "status", "-u", user, "messages", "INBOX");
+        var folder = Path.Combine(await PathAsync(from, user, "INBOX"), "cur");
+        byte[] mixed = [.. "Subject: mixed\n\nNo UTF-8: "u8, 0xE4, 0xFF, .. "\r\nThe end.\n"u8];
+        var cut = $"Subject: cut\n\n{string.Concat(Enumerable.Repeat("a\n", 40))}";
+        await File.WriteAllBytesAsync($"{folder}/1600000001.M1P1.host,S={mixed.Length},W={mixed.Length + 3}:2,S", mixed, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync($"{folder}/1600000002.M1P1.host,S={cut.Length},W={cut.Length + 39}:2,S", cut, TestContext.Current.CancellationToken);
+
+        var refusal = await stores.RunAsync(1, "user", "move", user, "store-1", "--accept-new-uidls");
+
+        Assert.Contains(named, refusal, StringComparison.Ordinal);
+        Assert.Equal(hasDoveadm, !refusal.Contains("UID 1 ", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -89,6 +89,21 @@ public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster
         Assert.Equal(["one"], await stores.Cluster.IdsAsync(user));
     }
 
+    [Theory]
+    [InlineData("hidden-lazy", true)]
+    [InlineData("mdbox", false)]
+    public async Task The_saved_file_stays_if_lazy_expunge_keeps_the_mail_where_no_listing_shows_it(string id, bool isLazy)
+    {
+        const string Hidden = $"mail_plugins = lazy_expunge\nplugin {{\nlazy_expunge = EXPUNGED/\n}}\nnamespace inbox {{\ninbox = yes\nseparator = /\n}}\n"
+            + $"namespace expunged {{\nprefix = EXPUNGED/\nseparator = /\nhidden = yes\nlist = no\nlocation = {Mdbox}:MAILBOXDIR=expunged:LISTINDEX=expunged.list\n}}\n";
+        var user = await stores.TakeUserAsync(await stores.DovecotAsync(id, Mdbox, more: isLazy ? Hidden : ""));
+        await stores.Cluster.DeliverAsync(user, "one");
+
+        await stores.MoveAsync(user, await stores.DovecotAsync("patient", Mdbox), "--purge");
+
+        Assert.Equal(isLazy, (await stores.RunAsync(0, "set-aside", user)).Contains("verified", StringComparison.Ordinal));
+    }
+
     [Fact]
     [Trait(Tier.Name, Tier.Long)]
     public async Task A_pass_that_stalls_is_repeated_and_all_mail_is_there_after_the_purge()
