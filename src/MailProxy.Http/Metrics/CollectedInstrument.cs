@@ -89,29 +89,25 @@ internal sealed class CollectedInstrument
         (Find(hash, tags) ?? Add(hash, tags))?.Record(value, _isTotal);
     }
 
-    // This hash must be cheap, because each login looks up a dozen series. It uses only the length, the first letter and the last four letters of a string.
+    // This hash must be cheap, because each login looks up a dozen series. It uses only the length, the first letter and the last four letters of a long string.
     // That is enough to tell the names of listeners, login phases and stores apart.
     private static int HashOf(ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
-        var hash = 0;
+        ulong hash = 0;
         foreach (var tag in tags)
         {
-            hash = (hash * 31) + (tag.Value is string text ? HashOf(text) : tag.Value?.GetHashCode() ?? 0);
+            hash *= 31;
+            if (tag.Value is string { Length: >= 4 } text)
+            {
+                hash += MemoryMarshal.Read<ulong>(MemoryMarshal.AsBytes(text.AsSpan(text.Length - 4, 4))) + (uint)(text.Length + text[0]);
+            }
+            else if (tag.Value is not (null or ""))
+            {
+                hash += (uint)tag.Value.GetHashCode();
+            }
         }
 
-        return hash;
-    }
-
-    private static int HashOf(string text)
-    {
-        var octets = MemoryMarshal.AsBytes(text.AsSpan());
-        if (octets.Length < sizeof(long))
-        {
-            return text.Length == 0 ? 0 : (((text[0] * 31) + text[text.Length / 2]) * 31) + text[^1];
-        }
-
-        var end = MemoryMarshal.Read<ulong>(octets[^sizeof(long)..]);
-        return (int)((end * 0x9E37_79B9_7F4A_7C15) >> 32) + (text.Length * 31) + text[0];
+        return (int)((hash * 0x9E37_79B9_7F4A_7C15) >> 32);
     }
 
     private CollectedSeries? Find(int hash, ReadOnlySpan<KeyValuePair<string, object?>> tags)

@@ -4,9 +4,11 @@ namespace MailProxy.Http.Metrics;
 /// <param name="bounds">The upper bounds of a histogram's buckets, or null if the metric is not a histogram.</param>
 internal sealed class CollectedSeries(KeyValuePair<string, object?>[] tags, double[]? bounds)
 {
+    private const int Parts = 8;
+
     // The value is split into parts, and each thread picks a part by its thread id. A single shared number would be slow, because the CPU cores would contend
     // for it a dozen times in each login.
-    private readonly Part?[] _parts = new Part?[8];
+    private readonly Part?[] _parts = new Part?[Parts];
 
     public IReadOnlyList<KeyValuePair<string, object?>> Tags => tags;
 
@@ -19,21 +21,20 @@ internal sealed class CollectedSeries(KeyValuePair<string, object?>[] tags, doub
             return false;
         }
 
-        for (var i = 0; i < own.Length; i++)
+        // Most tags are constants. A loop without calls keeps its variables in registers.
+        var same = 0;
+        while (same < own.Length && ReferenceEquals(other[same].Value, own[same].Value) && ReferenceEquals(other[same].Key, own[same].Key))
         {
-            if (!Equals(other[i].Value, own[i].Value) || other[i].Key != own[i].Key)
-            {
-                return false;
-            }
+            same++;
         }
 
-        return true;
+        return same == own.Length || AreEqual(own.AsSpan(same), other[same..]);
     }
 
     /// <param name="isTotal">True to replace the stored value, false to add to it.</param>
     public void Record(double value, bool isTotal)
     {
-        var index = isTotal ? 0 : Environment.CurrentManagedThreadId % _parts.Length;
+        var index = isTotal ? 0 : Environment.CurrentManagedThreadId & (Parts - 1);
         var part = _parts[index] ?? Interlocked.CompareExchange(ref _parts[index], new Part(bounds), null) ?? _parts[index]!;
         part.Record(value, isTotal);
     }
@@ -51,6 +52,19 @@ internal sealed class CollectedSeries(KeyValuePair<string, object?>[] tags, doub
         return new CollectedValue(sum, bounds ?? [], buckets);
     }
 
+    private static bool AreEqual(ReadOnlySpan<KeyValuePair<string, object?>> own, ReadOnlySpan<KeyValuePair<string, object?>> other)
+    {
+        for (var i = 0; i < own.Length; i++)
+        {
+            if (!Equals(other[i].Value, own[i].Value) || other[i].Key != own[i].Key)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     // This class uses no lock, because a lock would slow down each login. So a scrape may see a measurement in a bucket before the measurement is added to the
     // sum.
     private sealed class Part(double[]? bounds)
@@ -62,8 +76,8 @@ internal sealed class CollectedSeries(KeyValuePair<string, object?>[] tags, doub
         {
             if (bounds is not null)
             {
-                var index = 0;
-                while (index < bounds.Length && value > bounds[index])
+                var (index, own) = (0, bounds);
+                while (index < own.Length && value > own[index])
                 {
                     index++;
                 }

@@ -17,26 +17,29 @@ public sealed record ImapCommand(string Tag, string Verb, ReadOnlyMemory<byte> A
     {
         command = null;
         ReadOnlyMemory<byte> octets = frame.ToArray();
-        if (!TryReadWord(octets, 0, ImapOctets.Tag, TagLimit, out tag, out var next) || tag.Length == octets.Length)
+        tag = TryReadWord(octets, 0, ImapOctets.Tag, TagLimit, out var word, out var next) ? Encoding.ASCII.GetString(word) : null;
+        if (tag is null || tag.Length == octets.Length)
         {
             return ReadStatus.Malformed;
         }
 
-        if (!TryReadWord(octets, next, ImapOctets.Atom, VerbLimit, out var verb, out next))
+        if (!TryReadWord(octets, next, ImapOctets.Atom, VerbLimit, out word, out next))
         {
             return ReadStatus.Malformed;
         }
 
-        verb = verb.ToUpperInvariant();
+        var verb = UpperCaseOf(word);
         if (verb == "UID" && TryReadWord(octets, next, ImapOctets.Atom, VerbLimit, out var second, out var behind))
         {
-            verb = "UID " + second.ToUpperInvariant();
+            verb = "UID " + UpperCaseOf(second);
             next = behind;
         }
 
         command = new(tag, verb, next < octets.Length ? WithoutBlanks(octets[next..]) : default);
         return ReadStatus.Done;
     }
+
+    private static string UpperCaseOf(ReadOnlySpan<byte> atom) => string.Create(atom.Length, atom, static (text, octets) => Ascii.ToUpper(octets, text, out _));
 
     // Some clients send extra spaces around the arguments. This method removes them. But if the command has a literal, spaces at the end are kept, because they
     // may belong to the literal.
@@ -47,9 +50,9 @@ public sealed record ImapCommand(string Tag, string Verb, ReadOnlyMemory<byte> A
     }
 
     // Reads a word that ends at a space or at the end of the octets. "next" becomes the position after the space.
-    private static bool TryReadWord(ReadOnlyMemory<byte> octets, int from, SearchValues<byte> allowed, int limit, out string word, out int next)
+    private static bool TryReadWord(ReadOnlyMemory<byte> octets, int from, SearchValues<byte> allowed, int limit, out ReadOnlySpan<byte> word, out int next)
     {
-        word = null!;
+        word = [];
         next = from;
         if (from >= octets.Length)
         {
@@ -64,7 +67,7 @@ public sealed record ImapCommand(string Tag, string Verb, ReadOnlyMemory<byte> A
             return false;
         }
 
-        word = Encoding.ASCII.GetString(rest[..length]);
+        word = rest[..length];
         next = from + length + 1;
         return true;
     }

@@ -3,16 +3,17 @@ namespace MailProxy.Proxy.Attempts;
 /// <summary>
 /// The record of one connection, login, session, recipient or HTTP request: who has tried what, where, and how it ended.
 /// <see cref="AttemptRecorder"/> completes it. Address health, failover and <c>status</c> only read it.
+/// A copy takes a hundred instructions, so the records of successes are filled in place.
 /// </summary>
 /// <param name="Listener">The listener's name, such as <c>imaps</c>.</param>
 /// <param name="Client">Null on transports without IP addresses.</param>
 public record struct Attempt(AttemptKind Kind, string Listener, EndPoint? Client)
 {
     /// <summary>The user, or the name that the client has sent. Null if there is none.</summary>
-    public string? Name { get; init; }
+    public string? Name { get; set; }
 
     /// <summary>The user's name in the directory, or null unless the user is authenticated.</summary>
-    public string? User { get; init; }
+    public string? User { get; set; }
 
     /// <summary>Null unless the attempt is one recipient of a message.</summary>
     public string? Recipient { get; init; }
@@ -29,19 +30,19 @@ public record struct Attempt(AttemptKind Kind, string Listener, EndPoint? Client
     }
 
     /// <summary>Null or empty if no store was chosen.</summary>
-    public string? Store { get; init; }
+    public string? Store { get; set; }
 
     /// <summary>The server's node in Consul. Null unless the store has each user on one of several servers.</summary>
-    public string? Server { get; init; }
+    public string? Server { get; set; }
 
     /// <summary>The store's service, whatever its TLS: never <c>Imaps</c> or <c>Pop3s</c>. Null if no store was chosen.</summary>
-    public StoreService? Service { get; init; }
+    public StoreService? Service { get; set; }
 
     /// <summary>Null for a success.</summary>
-    public OutcomeCode? Outcome { get; init; }
+    public OutcomeCode? Outcome { get; set; }
 
     /// <summary>Why it has failed, for operators. It may have a client's text.</summary>
-    public string? Detail { get; init; }
+    public string? Detail { get; set; }
 
     public readonly Blame Blame => AttemptJudge.BlameOf(this);
 
@@ -49,7 +50,7 @@ public record struct Attempt(AttemptKind Kind, string Listener, EndPoint? Client
     /// How long the server took. For a session: its slowest command since its last record, until the answer began.
     /// Null if the server was not asked, and if the time says nothing because the proxy was late.
     /// </summary>
-    public TimeSpan? Took { get; init; }
+    public TimeSpan? Took { get; set; }
 
     /// <summary>
     /// True for a session that goes on. Such a record only reports <see cref="Took"/>, and is neither a success nor a failure.
@@ -58,7 +59,7 @@ public record struct Attempt(AttemptKind Kind, string Listener, EndPoint? Client
     public bool IsOpen { get; init; }
 
     /// <summary>True if the proxy itself was starved or paused while it waited.</summary>
-    public bool WasLate { get; init; }
+    public bool WasLate { get; set; }
 
     /// <summary>True if the proxy could not ask the server at all, as for a lack of descriptors.</summary>
     public bool IsLocal { get; init; }
@@ -70,7 +71,7 @@ public record struct Attempt(AttemptKind Kind, string Listener, EndPoint? Client
     public bool IsProven { get; init; }
 
     /// <summary>For a session: true if it has ended with LOGOUT or QUIT, false if the client has just left, and otherwise null.</summary>
-    public bool? HasGoodbye { get; init; }
+    public bool? HasGoodbye { get; set; }
 
     /// <summary>What <see cref="SuccessMemory"/> knew of the client before this attempt.</summary>
     public ClientPast Past { get; set; }

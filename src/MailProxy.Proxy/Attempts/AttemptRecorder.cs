@@ -16,13 +16,14 @@ public sealed class AttemptRecorder(SuccessMemory memory, Lateness lateness, Tra
         return attempt;
     }
 
-    /// <summary>The same in place, for the records of each successful login. Copying one takes hundreds of instructions.</summary>
+    /// <summary>The same in place, for the records of each successful login.</summary>
     public void Complete(ref Attempt attempt)
     {
         memory.Note(ref attempt);
         if (attempt.Took is { } took && took >= Noticeable && WasLateFor(took))
         {
-            attempt = attempt with { Took = null, WasLate = attempt.WasLate || attempt.Outcome == OutcomeCodes.CommandUnanswered };
+            attempt.Took = null;
+            attempt.WasLate |= attempt.Outcome == OutcomeCodes.CommandUnanswered;
         }
 
         traffic?.Add(attempt);

@@ -10,7 +10,7 @@ namespace MailProxy.Proxy.Attempts;
 /// </summary>
 public sealed partial class SuccessFile : IAsyncDisposable
 {
-    private const int Version = 1;
+    private const int Version = 2;
     private const int KeptDays = 30;
     private const int HeaderBytes = 16;
     private const int EntryBytes = 12;

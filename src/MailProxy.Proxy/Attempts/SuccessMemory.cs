@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace MailProxy.Proxy.Attempts;
 
 /// <summary>
@@ -18,7 +16,7 @@ public sealed class SuccessMemory(ulong seed)
     // Apart from the clients, so that neither a crowd of senders nor made-up recipients push the other kind out.
     internal SuccessTable Addresses { get; } = new();
 
-    public static SuccessMemory Empty() => new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
+    public static SuccessMemory Empty() => new(StableHash.NewSeed());
 
     /// <summary>Gives the attempt its <see cref="Attempt.Past"/>, and remembers it if it is a success.</summary>
     public void Note(ref Attempt attempt)
@@ -33,7 +31,7 @@ public sealed class SuccessMemory(ulong seed)
 
         if (attempt.HasGoodbye is { } hasGoodbye && !IsUsualEnd(hasGoodbye, client, user))
         {
-            attempt = attempt.Failed(OutcomeCodes.SessionDropped, $"{attempt.Name} has not logged out");
+            (attempt.Outcome, attempt.Detail) = (OutcomeCodes.SessionDropped, attempt.Name + " has not logged out");
             return;
         }
 

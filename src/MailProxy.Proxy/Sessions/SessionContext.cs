@@ -222,7 +222,7 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
         Trace = null;
     }
 
-    public TimeSpan TimeIn(SessionPhase phase) => TimeSpan.FromMicroseconds(_phases[(int)phase]);
+    public TimeSpan TimeIn(SessionPhase phase) => new(_phases[(int)phase] * TimeSpan.TicksPerMicrosecond);
 
     // A dual-stack listener sees the IPv4 client 192.0.2.1 as ::ffff:192.0.2.1. Stores and people expect the short form.
     private static IPEndPoint? Unmapped(EndPoint? endPoint)

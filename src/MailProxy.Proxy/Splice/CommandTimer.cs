@@ -15,7 +15,8 @@ internal struct CommandTimer
     private bool _isWaiting;
     private bool _hasSlowest;
 
-    public CommandTimer(TimeProvider time) => _reportedAt = NowOf(time);
+    /// <param name="began">The timestamp at which the session began.</param>
+    public CommandTimer(long began, TimeProvider time) => _reportedAt = MillisecondsOf(began, time);
 
     public readonly bool IsWaiting => _isWaiting;
 
@@ -54,7 +55,9 @@ internal struct CommandTimer
         return TakeSlowest();
     }
 
-    private static uint NowOf(TimeProvider time) => (uint)(time.GetTimestamp() / (time.TimestampFrequency / 1_000));
+    private static uint NowOf(TimeProvider time) => MillisecondsOf(time.GetTimestamp(), time);
+
+    private static uint MillisecondsOf(long timestamp, TimeProvider time) => (uint)(timestamp / (time.TimestampFrequency / 1_000));
 
     private void EndWait(uint now)
     {

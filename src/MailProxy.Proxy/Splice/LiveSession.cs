@@ -114,7 +114,7 @@ internal sealed class LiveSession(
         var follower = _follower = ProtocolFollowers.Of(context.Listener.Protocol!.Value, welcome, context.OfferedExtensions);
         if (services.Traffic is not null)
         {
-            _commands = new(services.Time);
+            _commands = new(context.EnteredAt, services.Time);
             follower.Timed = this;
         }
 

@@ -9,8 +9,9 @@ public sealed class OutcomeSums
     // Of those with failures, and of those without, in one answer.
     private const int MostTold = 200;
 
-    // By a hash of the key, so that a success needs no string for its domain.
-    private readonly ConcurrentDictionary<long, Counts> _sums = new();
+    // By a seeded hash of the key, so that a success needs no string for its domain.
+    private readonly ConcurrentDictionary<ulong, Counts> _sums = new();
+    private readonly ulong _seed = StableHash.NewSeed();
     private int _count;
     private long _step;
     private volatile bool _hasLogin;
@@ -57,7 +58,7 @@ public sealed class OutcomeSums
                 _hasLogin = true;
             }
 
-            Count(attempt, SumScope.Listener, attempt.Listener, "", user: null);
+            Count(attempt, SumScope.Listener, Named(attempt.Listener), "", user: null);
             CountAtStore(attempt, user: null);
             return;
         }
@@ -66,7 +67,7 @@ public sealed class OutcomeSums
         if (ScopeAtListener(attempt, code) is { } scope)
         {
             var name = scope == SumScope.Listener ? attempt.Name : null;
-            Count(attempt, scope, attempt.Listener, "", name ?? (attempt.Client as IPEndPoint)?.Address.ToString() ?? "");
+            Count(attempt, scope, Named(attempt.Listener), "", name ?? (attempt.Client as IPEndPoint)?.Address.ToString() ?? "");
         }
 
         var mayBeServer = attempt is { Blame: Blame.Unknown, IsKnown: true, Kind: not AttemptKind.IncomingMail };
@@ -106,16 +107,17 @@ public sealed class OutcomeSums
 
     private void CountAtStore(in Attempt attempt, string? user)
     {
-        if (attempt.Store is not { Length: > 0 } store)
+        if (string.IsNullOrEmpty(attempt.Store))
         {
             if (attempt.Kind == AttemptKind.SubmittedMail)
             {
-                Count(attempt, SumScope.Store, "", "", user);
+                Count(attempt, SumScope.Store, Named(""), "", user);
             }
 
             return;
         }
 
+        var store = Named(attempt.Store);
         Count(attempt, SumScope.Store, store, "", user);
         if (attempt.Server is { } server)
         {
@@ -128,29 +130,41 @@ public sealed class OutcomeSums
         }
     }
 
+    private (string Text, ulong Hash) Named(string name) => (name, StableHash.Of(name, _seed));
+
     // The user is null for a success.
-    private void Count(in Attempt attempt, SumScope scope, string name, ReadOnlySpan<char> part, string? user)
+    private void Count(in Attempt attempt, SumScope scope, (string Text, ulong Hash) name, ReadOnlySpan<char> part, string? user)
     {
-        var ofPart = part.IsEmpty ? 0 : string.GetHashCode(part, StringComparison.OrdinalIgnoreCase);
-        var hash = ((long)ofPart << 32) | (uint)(StableHash.Of(name) + ((int)scope << 4) + (int)attempt.Kind);
+        var hash = name.Hash + ((ulong)scope << 4) + (ulong)attempt.Kind;
+        hash = part.IsEmpty ? hash : StableHash.Of(part, hash);
         if (!_sums.TryGetValue(hash, out var counts))
         {
-            if (scope != SumScope.Listener && _count >= (user is null ? MostSums : 2 * MostSums))
-            {
-                return;
-            }
-
-            var added = new Counts(new(scope, attempt.Kind, name, scope == SumScope.Domain ? part.ToString().ToLowerInvariant() : part.ToString()));
-            counts = _sums.GetOrAdd(hash, added);
-            Interlocked.Add(ref _count, counts == added ? 1 : 0);
+            var hasRoom = scope == SumScope.Listener || _count < (user is null ? MostSums : 2 * MostSums);
+            counts = hasRoom ? Begin(hash, new(scope, attempt.Kind, name.Text, part.ToString())) : null;
         }
 
-        // The exact comparison is much cheaper, and nearly always enough.
-        var hasSamePart = part.SequenceEqual(counts.Key.Part) || part.Equals(counts.Key.Part, StringComparison.OrdinalIgnoreCase);
-        if (counts.Key.Name == name && hasSamePart)
+        // The names of two stores may differ only in case, which the hash ignores.
+        if (counts?.Key.Name != name.Text)
         {
-            counts.Add(attempt, user, Volatile.Read(ref _step));
+            return;
         }
+
+        if (user is null)
+        {
+            counts.Succeeded(Volatile.Read(ref _step));
+        }
+        else
+        {
+            counts.Failed(attempt, user, Volatile.Read(ref _step));
+        }
+    }
+
+    private Counts Begin(ulong hash, SumKey key)
+    {
+        var added = new Counts(key.Scope == SumScope.Domain ? key with { Part = key.Part.ToLowerInvariant() } : key);
+        var counts = _sums.GetOrAdd(hash, added);
+        Interlocked.Add(ref _count, counts == added ? 1 : 0);
+        return counts;
     }
 
     private sealed class Counts(SumKey key)
@@ -175,16 +189,15 @@ public sealed class OutcomeSums
 
         public bool HasFailures => _failures.AsSpan().ContainsAnyExcept(0);
 
-        public void Add(in Attempt attempt, string? user, long step)
+        public void Succeeded(long step)
+        {
+            (LastUsed, HasSucceeded) = (step, true);
+            Interlocked.Increment(ref _newSuccesses);
+        }
+
+        public void Failed(in Attempt attempt, string user, long step)
         {
             LastUsed = step;
-            if (user is null)
-            {
-                HasSucceeded = true;
-                Interlocked.Increment(ref _newSuccesses);
-                return;
-            }
-
             lock (_gate)
             {
                 _newFailures++;

@@ -16,19 +16,19 @@ public sealed class DomainUsers(TimeProvider time)
 
     private static readonly TimeSpan Lately = TimeSpan.FromMinutes(15);
 
-    private readonly ConcurrentDictionary<string, Domain>.AlternateLookup<ReadOnlySpan<char>> _domains =
-        new ConcurrentDictionary<string, Domain>(StringComparer.OrdinalIgnoreCase).GetAlternateLookup<ReadOnlySpan<char>>();
-
+    // By a seeded hash of the name, which takes a third of the time of a comparison without case.
+    private readonly ConcurrentDictionary<ulong, Domain> _domains = new();
+    private readonly ulong _seed = StableHash.NewSeed();
     private int _count;
 
     /// <summary>Asks the directory about the domains in which known users were refused lately. What it leaves open is no loss.</summary>
     public async Task<List<LostDomain>> FindLostAsync(IUserDirectory directory, CancellationToken limit)
     {
         var since = (time.GetUtcNow() - Lately).UtcTicks;
-        var suspects = _domains.Dictionary.Where(domain => domain.Value.RefusedSince(since).Count > 0 && domain.Value.IsInDoubt)
-            .OrderByDescending(domain => domain.Value.IsLost).ThenBy(domain => domain.Value.AskedAt).Take(MostAsked).ToList();
+        var suspects = _domains.Values.Where(domain => domain.RefusedSince(since).Count > 0 && domain.IsInDoubt)
+            .OrderByDescending(domain => domain.IsLost).ThenBy(domain => domain.AskedAt).Take(MostAsked).ToList();
         var lost = new List<LostDomain>();
-        foreach (var (name, domain) in suspects)
+        foreach (var domain in suspects)
         {
             (domain.AskedAt, domain.IsInDoubt) = (time.GetTimestamp(), false);
             var served = domain.Served;
@@ -42,7 +42,7 @@ public sealed class DomainUsers(TimeProvider time)
             domain.IsInDoubt |= domain.IsLost || survey.Unanswered > 0;
             if (domain.IsLost)
             {
-                lost.Add(new(name, survey.Gone.Count, survey.Gone[0].Name));
+                lost.Add(new(domain.Name, survey.Gone.Count, survey.Gone[0].Name));
             }
         }
 
@@ -82,21 +82,24 @@ public sealed class DomainUsers(TimeProvider time)
             return null;
         }
 
-        if (_domains.TryGetValue(name, out var domain) || _count >= MostDomains)
+        var hash = StableHash.Of(name, _seed);
+        if (_domains.TryGetValue(hash, out var domain) || _count >= MostDomains)
         {
             return domain;
         }
 
         Interlocked.Increment(ref _count);
-        return _domains.Dictionary.GetOrAdd(name.ToString().ToLowerInvariant(), static _ => new());
+        return _domains.GetOrAdd(hash, new Domain(name.ToString().ToLowerInvariant()));
     }
 
-    private sealed class Domain
+    private sealed class Domain(string domainName)
     {
         // Without a lock: if two threads write at once, one name is missing.
         private readonly string?[] _served = new string?[MostNames];
         private uint _last;
         private DistinctUsers? _refused;
+
+        public string Name => domainName;
 
         public List<string> Served => [.. _served.OfType<string>()];
 

@@ -9,7 +9,7 @@ public sealed class CommandTimerTests
     private readonly FakeTimeProvider _time = new();
     private CommandTimer _timer;
 
-    public CommandTimerTests() => _timer = new(_time);
+    public CommandTimerTests() => _timer = new(_time.GetTimestamp(), _time);
 
     [Fact]
     public void A_slow_command_is_reported_at_once_and_only_once()
