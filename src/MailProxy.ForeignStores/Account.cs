@@ -80,6 +80,13 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
         }
     }
 
+    /// <summary>For an account whose mail is not read. The question whether this is a Dovecot would make the server create an INBOX.</summary>
+    public Account WithoutInbox()
+    {
+        _isDovecot = false;
+        return this;
+    }
+
     public Task<T> ByImapAsync<T>(Func<ImapSession, Task<T>> work, CancellationToken stop)
     {
         async Task<T> InSessionAsync(ImapClient imap) => await work(new(imap, Kind == StoreKind.Dovecot)

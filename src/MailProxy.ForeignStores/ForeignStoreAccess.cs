@@ -97,7 +97,7 @@ internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? dovea
     {
         if (user.Kind == StoreKind.Imap && !Facts.OpensUsersMailbox.ContainsKey(user.Node.Id) && logins.MasterUserAt(user.Node) is { } own)
         {
-            await OwnAccountCheck.RequireOtherMailboxAsync(user, AccountOf(context, user.Node, own), stop);
+            await OwnAccountCheck.RequireOtherMailboxAsync(user, AccountOf(context, user.Node, own).WithoutInbox(), stop);
             Facts.OpensUsersMailbox[user.Node.Id] = true;
         }
     }
