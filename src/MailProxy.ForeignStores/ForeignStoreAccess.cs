@@ -5,7 +5,7 @@ namespace MailProxy.ForeignStores;
 
 /// <summary>How operators' commands reach stores that are no reference stores: by the proxies' logins, and by doveadm.</summary>
 /// <param name="doveadmPassword">Reads the secret; null if the settings name none.</param>
-internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? doveadmPassword, SieveTools sieve) : IForeignStores
+internal sealed class ForeignStoreAccess(StoreLogins logins, Func<IReadOnlyList<string>>? doveadmPassword, SieveTools sieve) : IForeignStores
 {
     // One request counts the mail of this many users. Dovecot may have to read each message of a user once.
     private const int UsersAtOnce = 20;

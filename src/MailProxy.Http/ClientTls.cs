@@ -5,7 +5,7 @@ using MailProxy.Transport.Tls;
 namespace MailProxy.Http;
 
 /// <summary>TLS for requests to stores and to other nodes.</summary>
-internal static class ClientTls
+public static class ClientTls
 {
     /// <summary>Verifies servers' certificates without downloading anything, such as missing certificates or revocation lists.</summary>
     /// <param name="authorities">Trusted CAs; null to trust those of the operating system.</param>

@@ -19,6 +19,7 @@ internal static class MoveCauses
     public const string Path = "path";
     public const string Plugin = "plugin";
     public const string Pop3Ids = "pop3-ids";
+    public const string Proxies = "proxies";
     public const string Queue = "queue";
     public const string Quota = "quota";
     public const string Rights = "rights";

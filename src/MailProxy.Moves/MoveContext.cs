@@ -49,6 +49,9 @@ internal sealed class MoveContext(
 
     public string Operator => caller.Name;
 
+    /// <summary>Standard error.</summary>
+    public TextWriter Notes => caller.Notes;
+
     public Jobs.JobRights? Unattended => caller.Unattended;
 
     public IRouter Router => _routing.Router;

@@ -13,6 +13,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     private TimeSpan _held;
     private string _reason = "";
     private bool _isCopyLeft;
+    private bool _awaitsProxies;
 
     public PullTurns? Turns { get; init; }
 
@@ -52,7 +53,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
             {
                 if (await TryUndoAsync(cancellationToken))
                 {
-                    return new MoveResult(MoveOutcome.Undone, _reason, _held) { IsCopyLeft = _isCopyLeft };
+                    return new MoveResult(MoveOutcome.Undone, _reason, _held) { IsCopyLeft = _isCopyLeft, HasMissedProxy = _awaitsProxies };
                 }
 
                 // The new store serves the user already, so the move is finished instead of undone.
@@ -269,6 +270,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     {
         var began = time.GetTimestamp();
         var (isReported, isLast) = (false, false);
+        _awaitsProxies = true;
         while (await handle.AbsentAsync(isLast, cancellationToken) is { Count: > 0 } absent)
         {
             if (isLast)
@@ -285,6 +287,8 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
             await Task.Delay(times.Look, time, cancellationToken);
             isLast = time.GetElapsedTime(began) >= times.Hold + times.Report;
         }
+
+        _awaitsProxies = false;
     }
 
     private async Task AwaitProxiesAsync(CancellationToken cancellationToken)
@@ -292,6 +296,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         Report($"{handle.Move.User} is on hold; sessions are ended, logins wait");
         var reported = "";
         var pause = times.FirstLook;
+        _awaitsProxies = true;
         while (await handle.UnconfirmedAsync(cancellationToken) is { Count: > 0 } missing)
         {
             var text = string.Join(", ", missing);
@@ -305,6 +310,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
             pause = pause * 2 < times.Look ? pause * 2 : times.Look;
         }
 
+        _awaitsProxies = false;
         Report("every proxy has confirmed");
     }
 
@@ -372,6 +378,9 @@ internal sealed record MoveResult(MoveOutcome Outcome, string Reason, TimeSpan H
 {
     /// <summary>True if the move was undone, and the new store may still have mail that was copied.</summary>
     public bool IsCopyLeft { get; init; }
+
+    /// <summary>True if the move was undone while it waited for a proxy.</summary>
+    public bool HasMissedProxy { get; init; }
 }
 
 internal enum MoveOutcome

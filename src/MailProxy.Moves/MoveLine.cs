@@ -11,6 +11,7 @@ public sealed record MoveStepLine(string Step, double Seconds, string? Text, lon
 
 /// <param name="Done">True if the user was moved.</param>
 /// <param name="Store">Where the user lives now.</param>
+/// <param name="Messages">The number that the largest pass has copied.</param>
 public sealed record MoveEnd(bool Done, string User, string Store, string? Reason, double HeldSeconds, long Messages, long Octets) : MoveLine
 {
     /// <summary>The files in which mail was set aside, or null if there are none.</summary>

@@ -9,12 +9,16 @@ internal sealed class MoveReport(MoveOutput output) : CommandReport(output)
     private static readonly TimeSpan CopyLines = TimeSpan.FromSeconds(1);
 
     private CopyProgress _copied;
+    private CopyProgress _largest;
     private TimeSpan _lastCopyLine = -CopyLines;
 
     public void Report(MoveProgress value)
     {
         if (value.Copied is { } copied)
         {
+            // Each pass counts from zero, and the last one often has nothing to copy.
+            _largest = copied.Messages > _largest.Messages ? copied : _largest;
+
             // The store is asked every second how much it has copied. Nothing is printed if the answer is the same as before.
             if (copied == _copied || (copied.Messages == 0 && _copied.Messages == 0))
             {
@@ -50,8 +54,8 @@ internal sealed class MoveReport(MoveOutput output) : CommandReport(output)
                 : result.IsCopyLeft ? $"{user} still lives at {from}. Mail that was copied to {to} was not deleted there.{why}"
                 : $"{user} still lives at {from}; nothing is left of the move.{why}",
             new MoveEnd(
-                isMoved, user, isMoved ? to : from, result.Reason.Length > 0 ? result.Reason : null, Math.Round(result.Held.TotalSeconds, 3), _copied.Messages,
-                _copied.Octets));
+                isMoved, user, isMoved ? to : from, result.Reason.Length > 0 ? result.Reason : null, Math.Round(result.Held.TotalSeconds, 3), _largest.Messages,
+                _largest.Octets));
     }
 
     public void Preview(MovePreview move) => Tell(

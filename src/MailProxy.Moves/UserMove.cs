@@ -171,7 +171,13 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         }
         else if (route.StoreId == request.To && route.Outcome == RouteOutcome.Routed)
         {
-            throw new MoveException($"{user.Name} lives at {request.To} already ({route.Detail}).");
+            if (request.Kind == MoveRequestKind.DryRun)
+            {
+                throw new MoveException($"{user.Name} lives at {request.To} already ({route.Detail}).");
+            }
+
+            await new FinishedMove(context, report).ConfirmAsync(user.Name, request.To!, route.Detail, request.Settings.Purge, stop);
+            return 0;
         }
 
         var from = route.StoreId ?? throw new MoveException($"{user.Name} has no store to move from: {route.Detail}.");

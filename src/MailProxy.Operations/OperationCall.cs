@@ -34,6 +34,9 @@ internal sealed record OperationCall
     /// <summary>Not null while a node continues or cleans up a job by itself.</summary>
     public Moves.Jobs.JobRights? Unattended { get; init; }
 
+    /// <summary>Not null if the client follows its job to another node.</summary>
+    public Jobs.JobClient? Client { get; init; }
+
     /// <summary>Cancelled by Ctrl-C, or when the client has disconnected.</summary>
     public CancellationToken Stop { get; init; }
 

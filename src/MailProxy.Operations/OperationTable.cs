@@ -164,6 +164,8 @@ internal static class OperationTable
         Operation.Of<ForgetProxyRequest, ForgottenProxy>(
             "proxies forget", "Stop waiting for a proxy that is switched off and does not come back.", Effect.Changes, ForgetOperation.ForgetAsync,
             new ApiRoute("DELETE", "/proxies/{node}", "Stop waiting for a proxy that is switched off and does not come back.")),
+        Operation.Of<PruneProxiesRequest, PrunedProxies>(
+            "proxies prune", "Forget the silent proxies that their scheduler, such as Kubernetes, no longer lists.", Effect.Changes, ForgetOperation.PruneAsync),
         Operation.Of<CertificatesRequest, CertificatesAnswer>(
             "certificates", "List the certificates that each proxy serves, or renew the one from ACME.", Effect.Looks, CertificateOperations.ListAsync,
             new ApiRoute("GET", "/certificates", "List the certificates that each proxy serves.")),
@@ -174,6 +176,10 @@ internal static class OperationTable
         Operation.Of<StoresRequest, StoresAnswer>(
             "stores", "List the stores, or set one online, offline or drained.", Effect.Looks, StoreOperations.ListAsync,
             new ApiRoute("GET", "/stores", "List the stores.")),
+        Operation.Of<AddStoreRequest, AddedStore>(
+            "stores add", "Try a mail server's ports, and register it in Consul.", Effect.Changes, (call, request) => call.Cluster.Settings.AddStoreAsync(call, request),
+            new ApiRoute("POST", "/stores/{store}/add", "Try a mail server's ports, and register it in Consul.", "meta", "server", "weight", "replace")
+            { Needs = ["address"] }),
         Operation.Of<MeasureRequest, MeasureAnswer>(
             "stores measure", "Count the users and the mail of stores that cannot tell themselves. This opens every mailbox of a Dovecot.", Effect.Changes,
             RoomOperations.MeasureAsync, new ApiRoute("POST", "/stores/measure", "Count the users and the mail of stores that cannot tell themselves.", "store")),

@@ -5,6 +5,9 @@ namespace MailProxy.Routing;
 /// <param name="Admin">The URL of the proxy's admin API, or null if the proxy has no admin API.</param>
 public sealed record MoveParticipation(string NodeId, string Version, string? Admin = null)
 {
+    /// <summary>Names who has started the proxy, and may say that it is gone. Null if only an operator may.</summary>
+    public string? Group { get; init; }
+
     /// <summary>Tells whether the proxy reads the users from a copy on its own machine. Null if it never does.</summary>
     public Func<bool>? HasOwnUsers { get; init; }
 

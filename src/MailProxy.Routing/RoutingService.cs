@@ -68,7 +68,7 @@ public sealed class RoutingService : IRoutingSource
     public bool IsSuspended => _router.IsSuspended;
 
     /// <summary>The reason why this proxy should get no users although it has routes (see <see cref="StoreReach"/>). Otherwise null.</summary>
-    public string? Isolation => Reach?.Unreadiness;
+    public string? Isolation => _membership is { IsRefused: true } refused ? refused.Problem : Reach?.Unreadiness;
 
     /// <summary>When this proxy found that Consul has lost routes, which stay in use. Null if it has not.</summary>
     public DateTimeOffset? LostSince => _loss.Since;
@@ -134,7 +134,8 @@ public sealed class RoutingService : IRoutingSource
         var slots = _feeds.OfType<SlotFeed>().First();
         _feeds = [.. _feeds, RoutingFeeds.CreateLocks(_context)];
         _router.ServesUsers = true;
-        _membership = new ProxyMembership(_consul, keys, participation, () => new AppliedRoutes(pins.Applied, slots.Applied, slots.Count), _time, _logger);
+        _membership = new ProxyMembership(
+            _consul, keys, participation, () => new AppliedRoutes(pins.Applied, slots.Applied, slots.Count), _context.Watch, _time, _logger);
         Pins.WarnIfMany(_logger);
         _confirmer = new MoveConfirmer(_consul, keys, participation.NodeId, presence, _router, _time, _logger);
     }
@@ -172,7 +173,11 @@ public sealed class RoutingService : IRoutingSource
     /// Saves the routes on disk if the options name a file. Operators' commands do not save the routes. Call this before <see cref="Start"/>.
     /// </summary>
     public void KeepLastGood(RoutingSnapshotOptions keep) =>
-        _lastGood = keep.File.Length == 0 ? null : new RoutingSnapshotWriter(keep, _options, _feeds, _router, _time, _logger) { Loss = _loss };
+        _lastGood = keep.File.Length == 0 ? null : new RoutingSnapshotWriter(keep, _options, _feeds, _router, _time, _logger)
+        {
+            Loss = _loss,
+            IsProxyRefused = () => _membership?.IsRefused == true,
+        };
 
     /// <summary>Saves the locks now, those from Consul too, so that they also apply after a crash while Consul is down.</summary>
     /// <exception cref="IOException">They apply, but are not saved.</exception>

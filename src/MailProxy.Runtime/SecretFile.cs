@@ -8,13 +8,16 @@ namespace MailProxy.Runtime;
 /// </summary>
 public static class SecretFile
 {
-    private static readonly ConcurrentDictionary<string, string> LastGood = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, IReadOnlyList<string>> LastGood = new(StringComparer.Ordinal);
 
     /// <summary>Returns the whole text, without white space around it.</summary>
     public static string Text(string path) => File.ReadAllText(path).Trim();
 
-    /// <summary>Returns the first line that is not blank, with all its blanks. Returns an empty string if there is no such line.</summary>
-    public static string Line(string path) => File.ReadLines(path).FirstOrDefault(line => !string.IsNullOrWhiteSpace(line), "");
+    /// <summary>Returns the first lines that are not blank, with all their blanks. A file may have two secrets, and a third line shows that it has more.</summary>
+    public static List<string> Lines(string path) => [.. File.ReadLines(path).Where(line => !string.IsNullOrWhiteSpace(line)).Take(3)];
+
+    /// <summary>Returns the first of <see cref="Lines"/>, or an empty string if there is none.</summary>
+    public static string Line(string path) => Lines(path).FirstOrDefault("");
 
     /// <summary>Returns <see cref="Line"/> without the blanks at its end, which nobody sees in an editor.</summary>
     public static string Password(string path) => Line(path).TrimEnd();
@@ -22,12 +25,15 @@ public static class SecretFile
     /// <summary>
     /// Returns <see cref="Password"/>. While the file gives no password, returns the last one that it gave. A node logs that, because it follows these files.
     /// </summary>
-    public static string CurrentPassword(string path)
+    public static string CurrentPassword(string path) => CurrentPasswords(path)[0];
+
+    /// <summary>The same, and after it the file's second line if it has one.</summary>
+    public static IReadOnlyList<string> CurrentPasswords(string path)
     {
         try
         {
-            var password = Password(path);
-            return password.Length > 0 && IsText(password) ? LastGood[path] = password : LastGood.GetValueOrDefault(path, password);
+            string[] passwords = [.. Lines(path).Take(2).Select(line => line.TrimEnd()).DefaultIfEmpty("")];
+            return passwords[0].Length > 0 && IsText(passwords[0]) ? LastGood[path] = passwords : LastGood.GetValueOrDefault(path, passwords);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException && LastGood.ContainsKey(path))
         {

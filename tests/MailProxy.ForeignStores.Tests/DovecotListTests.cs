@@ -19,7 +19,7 @@ public sealed class DovecotListTests
         using var dovecot = new Paths(home, inbox);
         using var http = new HttpClient(dovecot) { BaseAddress = new("https://dovecot.invalid") };
 
-        var users = await DovecotUsers.ListAsync(new Doveadm(http, "old", "secret", new(), TimeProvider.System), TestContext.Current.CancellationToken);
+        var users = await DovecotUsers.ListAsync(new Doveadm(http, "old", ["secret"], new(), TimeProvider.System), TestContext.Current.CancellationToken);
 
         Assert.Equal((names, isComplete), (string.Join(' ', users!.Names), users.IsComplete));
     }

@@ -20,7 +20,7 @@ public sealed class MalformedAnswerTests
     public async Task Rows_of_doveadm_that_cannot_be_read_are_an_error(string rows)
     {
         using var http = new HttpClient(new Rows(rows)) { BaseAddress = new("https://dovecot.invalid") };
-        var files = new DovecotFiles(new(http, "old", "secret", new(), TimeProvider.System), "alice");
+        var files = new DovecotFiles(new(http, "old", ["secret"], new(), TimeProvider.System), "alice");
 
         await Assert.ThrowsAsync<MoveException>(() => files.PathsAsync("dir", ["INBOX"], Stop));
     }

@@ -242,7 +242,7 @@ internal sealed class MoveRig : IAsyncDisposable
     {
         var password = new Secret(Encoding.UTF8.GetBytes(MemoryStore.Password));
         var logins = new StoreLogins(new(), new(null, null), _ => new("proxy", password), () => null, Patience, Clock) { Network = Network };
-        var foreign = new ForeignStoreAccess(logins, () => MemoryStore.Password, new(ScriptCheck.ProblemOf, ScriptFolders.Rename));
+        var foreign = new ForeignStoreAccess(logins, () => [MemoryStore.Password], new(ScriptCheck.ProblemOf, ScriptFolders.Rename));
         var deleting = new Moves.OldCopies.DeletingSettings(SetAsideFolder, NfsCacheTime) { FileSystemOf = _ => SetAsideFileSystem };
         return new(null, null, new([], "", logins.OpenReaderAsync), foreign) { Network = Network, Deleting = deleting };
     }

@@ -11,6 +11,7 @@ namespace MailProxy.Operations.Tests;
 public sealed class AdminApiTests : IAsyncDisposable
 {
     private const string Token = "a-token-of-some-length";
+    private const string SecondToken = "the-token-that-comes-next";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     private readonly TestAuthority _authority = new();
@@ -223,20 +224,62 @@ public sealed class AdminApiTests : IAsyncDisposable
         Assert.False(AdminToken.Of(Token).Is(""));
     }
 
+    [Theory]
+    [InlineData(Token, true)]
+    [InlineData(SecondToken, true)]
+    [InlineData(Token + SecondToken, false)]
+    public async Task Each_of_two_tokens_is_accepted(string token, bool isAccepted)
+    {
+        using var client = Client(AdminToken.Of(token));
+
+        Assert.Equal(isAccepted, (await ProxyRequests.Node.AskAsync(client, await StartAsync(token: true), default)).Value is not null);
+    }
+
+    [Theory]
+    [InlineData("nodes.internal", "nodes.internal", true)]
+    [InlineData("nodes.internal", null, false)]
+    [InlineData("localhost", "nodes.internal", false)]
+    public async Task A_peer_is_dialled_by_address_and_verified_by_the_name(string certified, string? peerName, bool isVerified)
+    {
+        var at = await StartAsync(token: true, tls: true, certified);
+        using var client = new AdminClient(new(AdminToken.Of(Token), _authority.Authorities, _authority.Client("operator"), Patience) { PeerName = peerName });
+
+        Assert.Equal(isVerified, (await ProxyRequests.Node.AskAsync(client, at, default)).Value is not null);
+    }
+
+    [Fact]
+    public async Task A_node_that_has_got_the_address_of_another_does_not_act_for_it()
+    {
+        var at = await StartAsync(token: true);
+        using var client = Client(AdminToken.Of(Token));
+
+        var answer = await ProxyRequests.Kick.SendAsync(client, NodeName.With(at, "proxy-0"), new("a@example.org", null), default);
+
+        Assert.False(answer.IsAlive);
+        Assert.Contains("belongs to proxy-1 now", answer.Problem, StringComparison.Ordinal);
+        Assert.Empty(_node.Asked);
+        Assert.NotNull((await ProxyRequests.Node.AskAsync(client, NodeName.With(at, "proxy-1"), default)).Value);
+    }
+
     private static AdminClient Client(AdminToken? token, X509Certificate2Collection? authorities = null, X509Certificate2? certificate = null) =>
         new(new AdminClientSettings(token, authorities, certificate, Patience));
 
-    private async Task<Uri> StartAsync(bool token, bool tls = false)
+    private async Task<Uri> StartAsync(bool token, bool tls = false, params string[] names)
     {
         var server = new AdminServer(
-            new IPEndPoint(IPAddress.Loopback, 0), () => token ? AdminToken.Of(Token) : null, tls ? _ => Handshake() : null,
-            new AdminEndpoints(_node, _log).Map, new LoggerFactory([_log.AsProvider()]));
+            new IPEndPoint(IPAddress.Loopback, 0), () => token ? AdminToken.Of(Token, AdminToken.Of(SecondToken)) : null, tls ? _ => Handshake(names) : null,
+            routes =>
+            {
+                NodeName.Require(routes, "proxy-1");
+                new AdminEndpoints(_node, _log).Map(routes);
+            },
+            new LoggerFactory([_log.AsProvider()]));
         _parts.Add(server);
         await server.StartAsync(CancellationToken.None);
         return new Uri($"{(tls ? "https" : "http")}://{server.EndPoint}");
     }
 
-    private SslServerAuthenticationOptions Handshake()
+    private SslServerAuthenticationOptions Handshake(string[] names)
     {
         var policy =
             new X509ChainPolicy
@@ -248,7 +291,7 @@ public sealed class AdminApiTests : IAsyncDisposable
         policy.CustomTrustStore.AddRange(_authority.Authorities);
         return new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = SslStreamCertificateContext.Create(_authority.Server(), null, offline: true),
+            ServerCertificateContext = SslStreamCertificateContext.Create(_authority.Server(names), null, offline: true),
             ClientCertificateRequired = true,
             CertificateChainPolicy = policy,
         };

@@ -6,7 +6,8 @@ namespace MailProxy.ForeignStores.Clients;
 
 /// <summary>Dovecot's HTTP API at one server. Errors come inside a status 200, as the exit code that the command <c>doveadm</c> would have.</summary>
 /// <param name="http">Has the API's address, no time limit, and a new connection for each request, which Dovecot demands.</param>
-internal sealed class Doveadm(HttpClient http, string store, string password, StoreFacts facts, TimeProvider time)
+/// <param name="passwords">One, or two while one takes the place of the other.</param>
+internal sealed class Doveadm(HttpClient http, string store, IReadOnlyList<string> passwords, StoreFacts facts, TimeProvider time)
 {
     /// <summary>EX_NOUSER of sysexits.h.</summary>
     public const int NoSuchUser = 67;
@@ -29,6 +30,9 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
 
     // dsync locks the user at only one of its two servers, and each folder at both. So a replicator may hold either lock.
     private static readonly string[] SyncLocks = [".dovecot-sync.lock", ".dovecot-box-sync.lock"];
+
+    // The position of the password that was sent last.
+    private int _password;
 
     /// <inheritdoc cref="StoreFacts.Roots"/>
     public MailRoot? LastRoot => facts.Roots.GetValueOrDefault(http.BaseAddress!);
@@ -257,14 +261,9 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
         using var limit = new CancellationTokenSource(requireRight is null ? Patience : Timeout.InfiniteTimeSpan, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
         var body = new JsonArray([.. commands.Select(one => new JsonArray(one.Command, one.Parameters.DeepClone(), "t"))]);
-        using var request = new HttpRequestMessage(HttpMethod.Post, "/doveadm/v1")
-        {
-            Content = new CheckedContent(Encoding.UTF8.GetBytes(body.ToJsonString()), requireRight) { Headers = { ContentType = new("application/json") } },
-            Headers = { Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"doveadm:{password}"))) },
-        };
         try
         {
-            using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
+            using var response = await PostAsync(Encoding.UTF8.GetBytes(body.ToJsonString()), requireRight, either.Token);
             return response.StatusCode == HttpStatusCode.Unauthorized
                 ? throw new MoveException($"{store} refuses the password in Admin:DoveadmPasswordFile. Compare it with Dovecot's doveadm_password")
                 : Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(either.Token)) is JsonArray all
@@ -278,6 +277,29 @@ internal sealed class Doveadm(HttpClient http, string store, string password, St
         {
             var why = limit.IsCancellationRequested ? $"no answer within {Patience.TotalSeconds:0} s" : exception.GetBaseException().Message.TrimEnd('.');
             throw new MoveException($"{store}: doveadm at {http.BaseAddress} failed: {PrintableText.Of(why)}", exception);
+        }
+    }
+
+    // A request with a wrong password has done nothing, so it can be repeated.
+    private async Task<HttpResponseMessage> PostAsync(byte[] body, LockCheck? requireRight, CancellationToken stop)
+    {
+        var first = _password;
+        for (var tried = 0; ; tried++)
+        {
+            _password = (first + tried) % passwords.Count;
+            var password = passwords[(first + tried) % passwords.Count];
+            using var request = new HttpRequestMessage(HttpMethod.Post, "/doveadm/v1")
+            {
+                Content = new CheckedContent(body, requireRight) { Headers = { ContentType = new("application/json") } },
+                Headers = { Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"doveadm:{password}"))) },
+            };
+            var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);
+            if (response.StatusCode != HttpStatusCode.Unauthorized || tried == passwords.Count - 1)
+            {
+                return response;
+            }
+
+            response.Dispose();
         }
     }
 }

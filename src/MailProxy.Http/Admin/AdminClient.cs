@@ -29,7 +29,7 @@ public sealed class AdminClient : IDisposable
             UseProxy = false,
             PooledConnectionLifetime = KeptConnections.GreatestAge,
             ConnectTimeout = settings.Patience,
-            ConnectCallback = Dialer.ConnectHttpAsync,
+            ConnectCallback = ConnectAsync,
             SslOptions = ClientTls.Options(settings.Authorities, settings.Certificate),
         };
         _http = new HttpClient(handler, disposeHandler: settings.Network is null) { Timeout = Timeout.InfiniteTimeSpan };
@@ -49,8 +49,7 @@ public sealed class AdminClient : IDisposable
 
         try
         {
-            using var request = new HttpRequestMessage(method, new Uri(node, path));
-            request.Headers.Authorization = AuthorizationFor(node);
+            using var request = RequestTo(method, node, path, _settings.PeerName);
             using var response = await SendWithinAsync(_settings.Patience, request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             if (!response.IsSuccessStatusCode)
             {
@@ -76,65 +75,51 @@ public sealed class AdminClient : IDisposable
         }
     }
 
-    /// <summary>Runs an operator's command at a node, and writes its output. Returns the command's exit code.</summary>
-    /// <param name="failure">The exit code if the node does not run the command.</param>
-    public async Task<int> RunAsync(Uri node, AdminCommand command, TextWriter output, TextWriter errors, int failure, CancellationToken cancellationToken)
+    /// <summary>Sends an operator's command to a node, and passes each event of the answer on. Returns why it has not ended, or null.</summary>
+    internal async Task<string?> SendCommandAsync(
+        RemoteNode node, string path, AdminCommand command, Func<SseItem<string>, Task> take, CancellationToken cancellationToken)
     {
-        if (Refusal(node) is { } refusal)
+        if (Refusal(node.Url) is { } refusal)
         {
-            await errors.WriteLineAsync(refusal);
-            return failure;
+            return refusal;
         }
 
+        var authority = node.Url.Authority;
         try
         {
-            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(node, "/api/v1/commands"))
-            {
-                Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(command, AdminJson.Default.AdminCommand))
-                {
-                    Headers = { ContentType = new MediaTypeHeaderValue("application/json") },
-                },
-            };
-            request.Headers.Authorization = AuthorizationFor(node);
+            var json = JsonSerializer.SerializeToUtf8Bytes(command, AdminJson.Default.AdminCommand);
+            using var request = RequestTo(HttpMethod.Post, node.Url, path, node.CertificateName, json);
             using var response = await SendWithinAsync(_settings.Patience, request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
-            if (response.IsSuccessStatusCode)
+            if (!response.IsSuccessStatusCode)
             {
-                return await CopyAsync(body, output, errors, cancellationToken) ?? throw new HttpRequestException("the connection ended before the command did");
+                var problem = response.Content.Headers.ContentType?.MediaType == AdminProblem.ContentType
+                    ? (await JsonSerializer.DeserializeAsync(body, AdminJson.Default.AdminProblem, cancellationToken))?.Detail : null;
+                return problem ?? $"{authority} answered {(int)response.StatusCode}: is that the admin API of a proxy?";
             }
 
-            var problem = response.Content.Headers.ContentType?.MediaType == AdminProblem.ContentType
-                ? (await JsonSerializer.DeserializeAsync(body, AdminJson.Default.AdminProblem, cancellationToken))?.Detail : null;
-            await errors.WriteLineAsync(problem ?? $"{node.Authority} answered {(int)response.StatusCode}: is that the admin API of a proxy?");
-        }
-        catch (Exception exception) when (exception is HttpRequestException or IOException or JsonException
-            || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
-        {
-            await errors.WriteLineAsync(
-                exception is OperationCanceledException ? $"{node.Authority} did not answer within {_settings.Patience.TotalSeconds:0} s"
-                    : $"{node.Authority}: {Explain(exception)}");
-        }
+            await foreach (var item in SseParser.Create(body).EnumerateAsync(cancellationToken))
+            {
+                await take(item);
+                if (item.EventType == AdminCommandEvents.Exit)
+                {
+                    return null;
+                }
+            }
 
-        return failure;
+            return $"{authority}: the connection ended before the command did";
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return $"{authority} did not answer within {_settings.Patience.TotalSeconds:0} s";
+        }
+        catch (Exception exception) when (exception is HttpRequestException or IOException or JsonException)
+        {
+            return $"{authority}: {Explain(exception)}";
+        }
     }
 
     public void Dispose() => _http.Dispose();
-
-    // Copies a command's output from the response, and returns the exit code. Returns null if the response ended without an exit code.
-    private static async Task<int?> CopyAsync(Stream body, TextWriter output, TextWriter errors, CancellationToken cancellationToken)
-    {
-        await foreach (var item in SseParser.Create(body).EnumerateAsync(cancellationToken))
-        {
-            if (item.EventType == AdminCommandEvents.Exit)
-            {
-                return int.Parse(item.Data, CultureInfo.InvariantCulture);
-            }
-
-            await (item.EventType == AdminCommandEvents.Out ? output : errors).WriteAsync(JsonSerializer.Deserialize(item.Data, AdminJson.Default.String));
-        }
-
-        return null;
-    }
 
     /// <summary>Sends any request, and reads its JSON.</summary>
     /// <param name="nodeWait">How long a healthy node may wait before it answers this request. The timeout is that much longer.</param>
@@ -151,15 +136,13 @@ public sealed class AdminClient : IDisposable
         var timeout = _settings.Patience + nodeWait;
         try
         {
-            using var request = new HttpRequestMessage(method, new Uri(node, path));
+            using var request = RequestTo(method, node, path, _settings.PeerName, json);
             request.Headers.Add(AuditedHeader, "1");
-            request.Content = json is null ? null : new ByteArrayContent(json) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
-            request.Headers.Authorization = AuthorizationFor(node);
             using var response = await SendWithinAsync(timeout, request, HttpCompletionOption.ResponseContentRead, cancellationToken);
             var octets = await response.Content.ReadAsByteArrayAsync(cancellationToken);
             return response.IsSuccessStatusCode
                 ? new AdminAnswer<T>(JsonSerializer.Deserialize(octets, type), null)
-                : new AdminAnswer<T>(null, Explain(node, response.StatusCode, octets)) { IsAlive = true };
+                : new AdminAnswer<T>(null, Explain(node, response.StatusCode, octets)) { IsAlive = response.StatusCode != HttpStatusCode.MisdirectedRequest };
         }
         catch (JsonException)
         {
@@ -184,8 +167,35 @@ public sealed class AdminClient : IDisposable
         return await _http.SendAsync(request, until, limit.Token);
     }
 
-    private AuthenticationHeaderValue? AuthorizationFor(Uri node) =>
-        _settings.Token is { } token && _settings.GetsToken(node) ? new("Bearer", token.Reveal()) : null;
+    // A pod that is killed closes no connection, and a command may be silent for minutes.
+    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken stop)
+    {
+        var socket = await Dialer.ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, stop);
+        var stream = new NetworkStream(socket, ownsSocket: true);
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 10);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 5);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 4);
+        return stream;
+    }
+
+    private HttpRequestMessage RequestTo(HttpMethod method, Uri node, string path, string? certificateName, byte[]? json = null)
+    {
+        var request = new HttpRequestMessage(method, new Uri(node, path))
+        {
+            Content = json is null ? null : new ByteArrayContent(json) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } },
+        };
+        request.Headers.Authorization = _settings.Token is { } token && _settings.GetsToken(node) ? new("Bearer", token.Reveal()) : null;
+
+        // .NET verifies the certificate for the name in this header.
+        request.Headers.Host = node.Scheme == "https" ? certificateName : null;
+        if (node.Fragment is ['#', .. var name])
+        {
+            request.Headers.Add(NodeName.Header, name);
+        }
+
+        return request;
+    }
 
     private string? Refusal(Uri node) => node.Scheme switch
     {
@@ -246,6 +256,9 @@ public sealed record AdminClientSettings(AdminToken? Token, X509Certificate2Coll
 {
     /// <summary>Returns false for a node that must not learn the token.</summary>
     public Func<Uri, bool> GetsToken { get; init; } = _ => true;
+
+    /// <summary>The name for which the nodes' certificates must be valid. Null for the host of each node's URL.</summary>
+    public string? PeerName { get; init; }
 
     /// <summary>Carries the requests. Null for TCP.</summary>
     public HttpMessageHandler? Network { get; init; }

@@ -5,4 +5,8 @@ namespace MailProxy.Http.Admin;
 /// <param name="Input">The lines that the command reads, such as a new password.</param>
 /// <param name="Operator">The person who runs the command, as <c>name@machine</c>. The node logs this name, but cannot verify it.</param>
 /// <param name="Zones">The operator's time zone, in forms such as <c>Europe/Berlin</c> and <c>+01:00</c>. The node takes the first that it knows.</param>
-public sealed record AdminCommand(IReadOnlyList<string> Arguments, string Input = "", string Operator = "", IReadOnlyList<string>? Zones = null);
+public sealed record AdminCommand(IReadOnlyList<string> Arguments, string Input = "", string Operator = "", IReadOnlyList<string>? Zones = null)
+{
+    /// <summary>True to get the events with which <see cref="RemoteCommand"/> follows a job to another node.</summary>
+    public bool FollowsJob { get; init; }
+}

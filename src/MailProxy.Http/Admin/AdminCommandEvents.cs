@@ -10,5 +10,11 @@ public static class AdminCommandEvents
 
     public const string Error = "error";
 
+    /// <summary>Only with <see cref="AdminCommand.FollowsJob"/>: the command is a job, which the data describes.</summary>
+    public const string Job = "job";
+
+    /// <summary>The same: the job goes on without this node, so the exit code that follows is not the job's.</summary>
+    public const string Handover = "handover";
+
     public const string Exit = "exit";
 }

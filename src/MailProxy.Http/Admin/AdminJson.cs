@@ -6,5 +6,6 @@ namespace MailProxy.Http.Admin;
 [JsonSerializable(typeof(AdminError))]
 [JsonSerializable(typeof(AdminCommand))]
 [JsonSerializable(typeof(AdminProblem))]
+[JsonSerializable(typeof(RemoteJob))]
 [JsonSerializable(typeof(string))]
 internal sealed partial class AdminJson : JsonSerializerContext;

@@ -10,4 +10,8 @@ public sealed record AdminProblem(int Status, string Title, string Detail,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] int? ExitCode = null)
 {
     public const string ContentType = "application/problem+json";
+
+    /// <summary>The JSON of a command that has ended with a result, but not well. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public System.Text.Json.JsonElement? Result { get; init; }
 }

@@ -21,6 +21,9 @@ public sealed class AdminToken
     /// <summary>The SHA-256 of the token, in hexadecimal. A node needs no more to check it.</summary>
     public string Digest => Convert.ToHexStringLower(_digest);
 
+    /// <summary>A token that is accepted too, but never sent, while one takes the place of the other. Otherwise null.</summary>
+    public AdminToken? Second { get; private init; }
+
     /// <summary>Returns a token that can be checked, but not sent. Null if the text is no <see cref="Digest"/>.</summary>
     public static AdminToken? OfDigest(string digest) =>
         digest.Length == 2 * SHA256.HashSizeInBytes && digest.All(char.IsAsciiHexDigit) ? new(Convert.FromHexString(digest)) : null;
@@ -36,7 +39,8 @@ public sealed class AdminToken
     };
 
     /// <exception cref="ArgumentException">The text is not a valid token.</exception>
-    public static AdminToken Of(string text) => Problem(text) is { } problem ? throw new ArgumentException(problem, nameof(text)) : new AdminToken(text);
+    public static AdminToken Of(string text, AdminToken? second = null) =>
+        Problem(text) is { } problem ? throw new ArgumentException(problem, nameof(text)) : new AdminToken(text) { Second = second };
 
     /// <summary>A new token with 192 random bits.</summary>
     public static string Generate() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(24)).Replace('+', '-').Replace('/', '_');
@@ -44,10 +48,11 @@ public sealed class AdminToken
     /// <summary>
     /// Returns true if a text is the token. The comparison takes the same time for every text, so that its duration tells nothing about the token.
     /// </summary>
-    public bool Is(string text) => CryptographicOperations.FixedTimeEquals(SHA256.HashData(Encoding.UTF8.GetBytes(text)), _digest);
+    public bool Is(string text) => CryptographicOperations.FixedTimeEquals(SHA256.HashData(Encoding.UTF8.GetBytes(text)), _digest) | Second?.Is(text) == true;
 
     /// <summary>Signs a text with this token (HMAC-SHA256). The signature is used in the cookie of the web console.</summary>
-    internal string Sign(string text) => Convert.ToHexString(HMACSHA256.HashData(_digest, Encoding.UTF8.GetBytes("console " + text)));
+    /// <remarks>Both tokens sign, so that a sign-in with the second ends when that token does.</remarks>
+    internal string Sign(string text) => Convert.ToHexString(HMACSHA256.HashData(_digest, Encoding.UTF8.GetBytes($"console {text}{Second?.Sign(text)}")));
 
     internal bool IsSigned(string text, string signature) =>
         CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(Sign(text)), Encoding.UTF8.GetBytes(signature));

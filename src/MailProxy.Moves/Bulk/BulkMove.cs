@@ -77,8 +77,12 @@ internal sealed class BulkMove : IAsyncDisposable
 
     /// <summary>Writes the plan to Consul and locks it against other commands.</summary>
     /// <exception cref="MoveException">Another bulk move is running.</exception>
-    public Task<PlanHandle> LockAsync(PlanRecord plan, CancellationToken stop) => _context.Routes.Plans.TakeBesideOthersAsync(
-        plan, driver => _report.Say($"The command of {driver} has locked {plan.Id}; waiting for its lock to end."), stop);
+    public Task<PlanHandle> LockAsync(PlanRecord plan, CancellationToken stop)
+    {
+        _report.IsPlanned = true;
+        return _context.Routes.Plans.TakeBesideOthersAsync(
+            plan, driver => _report.Say($"The command of {driver} has locked {plan.Id}; waiting for its lock to end."), stop);
+    }
 
     /// <summary>Lists the users whose move was interrupted in an earlier command.</summary>
     public async Task<IReadOnlyList<Relocation>> InterruptedAsync(Func<MoveRecord, bool> isOurs, CancellationToken stop) =>
@@ -153,7 +157,11 @@ internal sealed class BulkMove : IAsyncDisposable
     {
         try
         {
-            await (Retirement?.CheckAsync(stop) ?? Task.CompletedTask);
+            if (Retirement is not null)
+            {
+                await _context.Routes.Proxies.AwaitSchedulerAsync(_report.Say, stop);
+                await Retirement.CheckAsync(stop);
+            }
         }
         catch (MoveException exception)
         {

@@ -14,6 +14,9 @@ internal sealed class BulkMoveReport(MoveOutput output, TimeProvider time) : Com
     private Estimate _sum;
     private TimeSpan _longestHold;
 
+    /// <summary>False while the command only lists users and plans, so that it can stop at once.</summary>
+    public bool IsPlanned { get; set; }
+
     public Estimate Sum
     {
         get

@@ -5,6 +5,8 @@ namespace MailProxy.Moves.Bulk;
 /// <summary>Asks a store whether it has live mail of users about whom the lists leave a doubt.</summary>
 internal sealed class MailFinder(MoveContext context)
 {
+    private const int BatchUsers = 1_000;
+
     private readonly HashSet<(string Store, string User)> _without = [];
     private readonly HashSet<(string Store, string User)> _late = [];
 
@@ -19,13 +21,20 @@ internal sealed class MailFinder(MoveContext context)
     {
         var asked = users.Where(user => !remembers || !_without.Contains((store.Id, user.User))).ToList();
         var found = new List<FoundMail>();
-        List<Look> looks = [];
-        foreach (var user in asked.Select(user => user.User))
+        var progress = new ListingProgress(context, asked.Count, $"are looked for at {store.Id}");
+        List<StoreMail> answers = [];
+        foreach (var batch in asked.Select(user => user.User).Chunk(BatchUsers))
         {
-            looks.Add(new(user, (await context.RereadAsync(user, stop))?.Login?.Name ?? user) { MayLogIn = mayLogIn });
+            List<Look> looks = [];
+            foreach (var user in batch)
+            {
+                looks.Add(new(user, (await context.RereadAsync(user, stop))?.Login?.Name ?? user) { MayLogIn = mayLogIn });
+            }
+
+            answers.AddRange(await context.CopiesAt(store).LookAsync(looks, stop));
+            progress.Add(batch.Length);
         }
 
-        var answers = asked.Count == 0 ? [] : await context.CopiesAt(store).LookAsync(looks, stop);
         foreach (var (user, mail) in asked.Zip(answers))
         {
             _late.Remove((store.Id, user.User));

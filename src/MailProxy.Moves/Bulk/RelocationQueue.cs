@@ -8,6 +8,8 @@ namespace MailProxy.Moves.Bulk;
 internal sealed class RelocationQueue(
     MoveContext context, BulkMoveRequest request, BulkMoveReport report, ResidentList residents, RoomGuard room, PinRetirement? retirement) : IDisposable
 {
+    private const int MostAttempts = 4;
+
     private readonly UserMove _move = new(context, report.CopierOutput);
     private readonly ConcurrentDictionary<string, (SemaphoreSlim Moves, PullTurns? Pulls)> _targets = new(StringComparer.Ordinal);
     private readonly ConcurrentBag<Relocation> _done = [];
@@ -117,10 +119,7 @@ internal sealed class RelocationQueue(
         await (target?.WaitAsync(stop) ?? Task.CompletedTask);
         try
         {
-            if (!finish.IsCancellationRequested)
-            {
-                await TryMoveAsync(user, request.Settings with { Turns = turns, Work = _work }, stop);
-            }
+            await MoveOrFailAsync(user, request.Settings with { Turns = turns, Work = _work }, finish, stop);
         }
         finally
         {
@@ -128,9 +127,36 @@ internal sealed class RelocationQueue(
         }
     }
 
-    private async Task TryMoveAsync(Relocation user, MoveSettings settings, CancellationToken stop)
+    // A pod that vanishes is no failure of the user's move, if the scheduler soon says that it is gone.
+    private async Task MoveOrFailAsync(Relocation user, MoveSettings settings, CancellationToken finish, CancellationToken stop)
     {
-        string reason;
+        for (var attempt = 1; !finish.IsCancellationRequested && await TryMoveAsync(user, settings, stop) is { } failure; attempt++)
+        {
+            if (!failure.HasMissedProxy || attempt == MostAttempts || !await AwaitSchedulerAsync(finish, stop))
+            {
+                _failed[user.User] = (user, failure.Reason);
+                report.Failed(user, failure.Reason);
+                return;
+            }
+        }
+    }
+
+    private async Task<bool> AwaitSchedulerAsync(CancellationToken finish, CancellationToken stop)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(finish, stop);
+        try
+        {
+            return await context.Routes.Proxies.AwaitSchedulerAsync(report.Say, either.Token);
+        }
+        catch (Exception exception) when (exception is MoveException or OperationCanceledException && !stop.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
+    // Returns null if the user was moved.
+    private async Task<(string Reason, bool HasMissedProxy)?> TryMoveAsync(Relocation user, MoveSettings settings, CancellationToken stop)
+    {
         try
         {
             // The plan may be hours old. A user on hold must not wait for the directory.
@@ -144,19 +170,17 @@ internal sealed class RelocationQueue(
                 residents.NoteMoved(user.User);
                 _failed.TryRemove(user.User, out _);
                 report.Moved(user, result.Held);
-                return;
+                return null;
             }
 
-            reason = result.Reason.Length > 0 ? result.Reason : "an interrupted move of this user was undone";
+            var reason = result.Reason.Length > 0 ? result.Reason : "an interrupted move of this user was undone";
             reason += result.IsCopyLeft ? $"; mail that was copied to {user.To} was not deleted there" : "";
+            return (reason, result.HasMissedProxy);
         }
         catch (MoveException exception)
         {
-            reason = exception.Message;
+            return (exception.Message, exception.Cause == MoveCauses.Proxies);
         }
-
-        _failed[user.User] = (user, reason);
-        report.Failed(user, reason);
     }
 
     private async Task<bool> HasHomeAsync(string user, CancellationToken stop) => (await context.RereadAsync(user, stop))?.Home is not null;

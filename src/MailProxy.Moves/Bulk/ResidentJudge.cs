@@ -50,10 +50,12 @@ internal sealed class ResidentJudge(MoveContext context)
     {
         var entries = new Entry[names.Count];
         var options = new ParallelOptions { MaxDegreeOfParallelism = LookUpsAtOnce, CancellationToken = stop };
+        var progress = new ListingProgress(context, names.Count, "are looked up in the directory");
         await Parallel.ForAsync(0, names.Count, options, async (index, cancel) =>
         {
             var name = names[index];
             entries[index] = _known.GetValueOrDefault(name) ?? (_known[name] = Judge(name, await context.LookUpAsync(name, cancel)));
+            progress.Add(1);
         });
         return entries;
     }

@@ -14,8 +14,11 @@ internal sealed record JobRecord(
     /// <summary>When the job last got further. Null in the records of older versions.</summary>
     public DateTimeOffset? Advanced { get; init; }
 
-    /// <summary>Null unless the job moves many users.</summary>
+    /// <summary>Null unless the job moves many users, and also while it still lists them.</summary>
     public BulkMoveProgress? Progress { get; init; }
+
+    /// <summary>The JSON of the last report of a job that is done or has failed. Null if that is large, or only an error.</summary>
+    public JsonElement? Result { get; init; }
 
     /// <summary>The files in which the job has set mail aside, or null if there are none.</summary>
     public IReadOnlyList<SetAsideFile>? SetAsideFiles { get; init; }

@@ -73,7 +73,7 @@ internal sealed class RollCall(RetryingConsul consul)
         {
             if (await AbsentAsync(index, cancellationToken) is { Count: > 0 } absent)
             {
-                throw new MoveException(Explain(absent));
+                throw new MoveException(Explain(absent)) { Cause = MoveCauses.Proxies };
             }
 
             Interlocked.CompareExchange(ref _missed, 0, index);

@@ -6,20 +6,45 @@ internal sealed class ServingProxies(RetryingConsul consul)
     public const string IfSwitchedOff = "If one is switched off for good, run: mailproxy proxies forget NODE";
 
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan SchedulerLook = TimeSpan.FromSeconds(2);
+
+    // The chart's job runs every minute. Kubernetes needs longer only if a whole machine is unreachable.
+    private static readonly TimeSpan SchedulerTimeout = TimeSpan.FromMinutes(10);
+
+    private volatile bool _hasWaitedInVain;
+    private string? _said;
 
     /// <summary>Returns each proxy's report, by the name of the proxy's node. The report is null if the proxy is silent, or its key is not valid.</summary>
-    /// <param name="withFailing">True to list registered proxies even if their check fails, unless an operator has forgotten them.</param>
-    public async Task<IReadOnlyDictionary<string, ProxyDocument?>> ListAsync(CancellationToken cancellationToken, bool withFailing = false)
-    {
-        var roster = await consul.RunAsync(() => Roster.ReadAsync(consul.Client, consul.Keys, cancellationToken), cancellationToken);
-        var serving = roster.Entries.Where(entry => entry.IsRunning || entry.ServesUsers)
+    public async Task<IReadOnlyDictionary<string, ProxyDocument?>> ListAsync(CancellationToken cancellationToken) =>
+        (await ReadAsync(cancellationToken)).Entries.Where(entry => entry.IsRunning || entry.ServesUsers)
             .ToDictionary(entry => entry.Node, entry => entry.IsRunning ? entry.Document : null, StringComparer.Ordinal);
-        foreach (var node in withFailing ? roster.Registered.Keys.Except(roster.Forgotten) : [])
+
+    /// <summary>
+    /// Waits until the silent proxies that a scheduler has started are back or forgotten. Returns false if no scheduler starts proxies, or if it does not act.
+    /// </summary>
+    public async Task<bool> AwaitSchedulerAsync(Action<string> say, CancellationToken stop)
+    {
+        var began = consul.Time.GetTimestamp();
+        var entries = (await ReadAsync(stop)).Entries;
+        while (entries.Where(entry => entry.AwaitsScheduler).Select(entry => entry.Node).ToList() is [_, ..] silent)
         {
-            serving.TryAdd(node, null);
+            if (_hasWaitedInVain || consul.Time.GetElapsedTime(began) >= SchedulerTimeout)
+            {
+                _hasWaitedInVain = true;
+                return false;
+            }
+
+            var text = $"Waiting until these proxies answer again, or 'proxies prune' forgets them: {string.Join(", ", silent)}";
+            if (Interlocked.Exchange(ref _said, text) != text)
+            {
+                say(text);
+            }
+
+            await Task.Delay(SchedulerLook, consul.Time, stop);
+            entries = (await ReadAsync(stop)).Entries;
         }
 
-        return serving;
+        return entries.Any(entry => entry.Document?.Group is not null);
     }
 
     /// <summary>Lists the proxies that read the users from a copy on their own machine, whether they run or not.</summary>
@@ -42,9 +67,15 @@ internal sealed class ServingProxies(RetryingConsul consul)
     public async Task AwaitAsync(ulong pins, ulong slots, TimeSpan patience, CancellationToken cancellationToken)
     {
         var started = consul.Time.GetTimestamp();
+        var hasAskedScheduler = false;
         while (Behind(await ListAsync(cancellationToken), pins, slots) is { Count: > 0 } behind)
         {
-            if (consul.Time.GetElapsedTime(started) >= patience)
+            var isLate = consul.Time.GetElapsedTime(started) >= patience;
+            if (isLate && !hasAskedScheduler && await AwaitSchedulerAsync(_ => { }, cancellationToken))
+            {
+                (started, hasAskedScheduler) = (consul.Time.GetTimestamp(), true);
+            }
+            else if (isLate)
             {
                 throw new MoveException(
                     $"After {patience.TotalSeconds:0} s these proxies do not report that they use the new routes: {string.Join(", ", behind)}. Look at their /readyz?verbose, then repeat the command. {IfSwitchedOff}");
@@ -57,4 +88,6 @@ internal sealed class ServingProxies(RetryingConsul consul)
     /// <summary>Lists the proxies that have not loaded the pins and the slot table up to these Consul indexes.</summary>
     public static IReadOnlyList<string> Behind(IReadOnlyDictionary<string, ProxyDocument?> serving, ulong pins, ulong slots) =>
         NotReady(serving, node => serving[node] is { } reported && reported.Applied >= pins && reported.Slots >= slots);
+
+    private Task<Roster> ReadAsync(CancellationToken stop) => consul.RunAsync(() => Roster.ReadAsync(consul.Client, consul.Keys, stop), stop);
 }

@@ -28,7 +28,7 @@ internal sealed class PinRemover(MoveContext context)
             });
         }
 
-        await AskProxiesAsync(await context.Routes.Proxies.ListAsync(stop, withFailing: true), [], isDryRun: true, stop);
+        await AskProxiesAsync(await context.Routes.Proxies.ListAsync(stop), [], isDryRun: true, stop);
     }
 
     /// <summary>Makes the other rules lead to each pin's store, as far as that is allowed.</summary>
@@ -47,7 +47,7 @@ internal sealed class PinRemover(MoveContext context)
     public async Task<IReadOnlyList<RetiringPin>> RemoveAsync(IReadOnlyList<RetiringPin> pins, bool isDryRun, CancellationToken stop)
     {
         await (isDryRun ? Task.CompletedTask : context.Routes.Homes.AwaitFreeAsync(stop));
-        var known = await context.Routes.Proxies.ListAsync(stop, withFailing: true);
+        var known = await context.Routes.Proxies.ListAsync(stop);
         if ((await context.Routes.Proxies.ListCopiesAsync(stop)).Except(known.Keys).FirstOrDefault() is { } resting)
         {
             var reason = $"{resting} is stopped, and its own copy of the users may have the old home. "

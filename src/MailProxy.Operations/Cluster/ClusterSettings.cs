@@ -46,6 +46,10 @@ internal sealed record ClusterSettings
     /// <summary>Reads what a login with a user's password needs.</summary>
     public required Func<Proxy.ProxySettings> LoadProxySettings { get; init; }
 
+    /// <summary>Runs <c>stores add</c>, whose trials need the whole configuration.</summary>
+    public Func<OperationCall, Stores.AddStoreRequest, Task<Stores.AddedStore>> AddStoreAsync { get; init; } =
+        (_, _) => throw new OperationException("This node has no configuration with which to try a store.");
+
     /// <summary>Reads the certificates for the stores.</summary>
     public required Func<StoreReach> LoadStoreReach { get; init; }
 }

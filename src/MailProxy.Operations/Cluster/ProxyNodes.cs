@@ -122,7 +122,7 @@ internal sealed class ProxyNodes : IDisposable
                 return new NodeAnswer<T>(proxy, null, NoAdmin(proxy));
             }
 
-            var answer = await ask(_client, proxy.Admin, cancellationToken);
+            var answer = await ask(_client, UrlOf(proxy), cancellationToken);
             var problem = $"{answer.Problem ?? "the answer is empty"}{(proxy.HasLostConsul ? $"; {LostConsul(proxy)}" : "")}";
             return new NodeAnswer<T>(proxy, answer.Value, answer.Value is null ? problem : null);
         }));
@@ -171,9 +171,12 @@ internal sealed class ProxyNodes : IDisposable
         Func<AdminClient, string, Uri, CancellationToken, Task<string?>> follow, CancellationToken cancellationToken) =>
         await Task.WhenAll((await ListAsync(cancellationToken)).Select(async proxy => new NodeAnswer<string>(
             proxy, null,
-            proxy.Admin is null ? NoAdmin(proxy) : await follow(_client, proxy.Node, proxy.Admin, cancellationToken))));
+            proxy.Admin is null ? NoAdmin(proxy) : await follow(_client, proxy.Node, UrlOf(proxy), cancellationToken))));
 
     private ProxyListing Own => _config.Own;
+
+    // Without Consul, the address comes from this configuration, and cannot be stale.
+    private Uri UrlOf(ProxyListing proxy) => ReferenceEquals(proxy, Own) ? proxy.Admin! : NodeName.With(proxy.Admin!, proxy.Node);
 
     private static string LostConsul(ProxyListing proxy) =>
         $"it has lost Consul too. If it is switched off for good: mailproxy proxies forget {MoveApi.ShellWord.Of(proxy.Node)}";

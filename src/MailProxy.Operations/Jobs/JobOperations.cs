@@ -16,6 +16,12 @@ internal static class JobOperations
     public static async Task<Ended> FollowAsync(OperationCall call, FollowJobRequest request)
     {
         using var ledger = Open(call);
+        if (request.IsAsCommand)
+        {
+            return await JobFollower.FollowAsync(ledger, request.Job, call, CancellationToken.None)
+                ?? throw new OperationException($"No node takes job {request.Job} up. Stop it, and repeat the command: mailproxy jobs stop {request.Job}");
+        }
+
         for (JobAnswer? told = null; ; await Task.Delay(LookEvery, call.Cluster.Time, call.Stop))
         {
             var job = JobAnswer.Of(await FindAsync(ledger, request.Job, call.Stop));

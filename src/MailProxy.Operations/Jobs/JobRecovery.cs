@@ -75,8 +75,7 @@ internal static class JobRecovery
                 return null;
             }
 
-            // A job that has reported nothing was still listing its users.
-            if (remains is { Plan: null, Moves.Count: 0 } && !(request is BulkRequest && job.Last.Length == 0))
+            if (remains is { Plan: null, Moves.Count: 0 } && !(request is BulkRequest && job.Progress is null))
             {
                 return await EndAsync(
                     JobStates.Stopped,

@@ -17,11 +17,15 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
     private const int MostCharacters = 4_000;
 
     private volatile string _last = handle.Job.Last;
+    private volatile Answer? _lastReport;
     private volatile string? _stopper;
     private volatile BulkMoveProgress? _progress = handle.Job.Progress;
     private long _advanced = time.GetUtcNow().ToUnixTimeSeconds();
 
-    /// <summary>Records a new job and runs it. If the token may not record jobs, the operation runs only as long as its client is there.</summary>
+    /// <summary>
+    /// Records a new job and runs it, or follows the same job if a node runs it. If the token may not record jobs, the operation runs only as long
+    /// as its client is there.
+    /// </summary>
     /// <param name="hangUp">Cancelled when the client has disconnected.</param>
     public static async Task<Answer> BeginAsync(Operation operation, Request request, OperationCall call, TimeProvider time, CancellationToken hangUp)
     {
@@ -35,11 +39,23 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
             return await operation.RunAsync(call with { Stop = either.Token }, request);
         }
 
+        var parameters = operation.TextsOf(request);
+        if ((await ledger.ListAsync(call.Stop)).FirstOrDefault(other => IsSame(other, operation, parameters)) is { Job: var running })
+        {
+            await call.Notes.WriteLineAsync($"This is job {running.Id}, which {running.Operator} has begun already. To stop it: mailproxy jobs stop {running.Id}");
+            await (call.Client?.TellJobAsync(running.Id) ?? Task.CompletedTask);
+            if (await JobFollower.FollowAsync(ledger, running.Id, call, hangUp) is { } ended)
+            {
+                return ended;
+            }
+        }
+
         var (id, now) = (RandomNumberGenerator.GetHexString(8, lowercase: true), time.GetUtcNow());
-        var job = new JobRecord(id, operation.Command, operation.TextsOf(request), call.Operator, now, JobStates.Running, settings.Own.Node, now, "");
+        var job = new JobRecord(id, operation.Command, parameters, call.Operator, now, JobStates.Running, settings.Own.Node, now, "");
         await using var handle = await ledger.BeginAsync(job, call.Stop);
         await call.Notes.WriteLineAsync($"This is job {id}, which goes on if you leave. To stop it: mailproxy jobs stop {id}");
-        return await new JobRunner(handle, call, time).RunAsync(running => operation.RunAsync(running, request));
+        await (call.Client?.TellJobAsync(id) ?? Task.CompletedTask);
+        return await new JobRunner(handle, call, time).RunAsync(own => operation.RunAsync(own, request));
     }
 
     /// <summary>Does the job's work, and records how it has ended.</summary>
@@ -67,16 +83,43 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
 
         var isLeft = _stopper is null && finish.IsCancellationRequested;
         await TryEndAsync(answer.ExitCode == 0 ? JobStates.Done : isLeft ? JobStates.Running : _stopper is null ? JobStates.Failed : JobStates.Stopped);
+        if (isLeft && answer.ExitCode != 0)
+        {
+            await JobFollower.HandOverAsync(handle.Job.Id, call);
+        }
+
         return answer;
     }
 
+    private static bool IsSame(JobListing other, Operation operation, IReadOnlyDictionary<string, string> parameters) =>
+        other is { IsDriven: true, Job.State: JobStates.Running } && other.Job.Command == operation.Command
+        && other.Job.Parameters.Count == parameters.Count && !other.Job.Parameters.Except(parameters).Any();
+
     private void Report(Answer report)
     {
+        _lastReport = report;
         var progress = (report as MoveAnswer)?.Value as BulkMoveProgress;
         var isNews = progress is null ? report.ToText()?.Trim() != _last : (progress.Left, progress.Octets) != (_progress?.Left, _progress?.Octets);
         (_progress, _advanced) = (progress ?? _progress, isNews ? time.GetUtcNow().ToUnixTimeSeconds() : _advanced);
         _last = report.ToText()?.Trim() is { Length: > 0 } text ? text[..Math.Min(text.Length, MostCharacters)] : _last;
-        call.Report(report);
+
+        // Such a client gets the job's real end from another node, and must not be told to resume it.
+        var isHandedOver = call.Client is not null && call.Stop.IsCancellationRequested && _stopper is null;
+        if (!(isHandedOver && report is MoveAnswer { Value: MoveProblem or BulkMoveEnd { Done: false } }))
+        {
+            call.Report(report);
+        }
+    }
+
+    private JsonElement? ResultOf(string state)
+    {
+        if (state is not (JobStates.Done or JobStates.Failed) || _lastReport is not MoveAnswer { Value: not MoveProblem and var line })
+        {
+            return null;
+        }
+
+        var result = JsonSerializer.SerializeToElement<object>(line, OperationJson.SparseLine);
+        return result.GetRawText().Length <= 4 * MostCharacters ? result : null;
     }
 
     private async Task WatchAsync(CancellationTokenSource finish, CancellationToken ended)
@@ -128,6 +171,7 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
             Seen = time.GetUtcNow(),
             Advanced = DateTimeOffset.FromUnixTimeSeconds(_advanced),
             Progress = _progress,
+            Result = ResultOf(state),
             Last = state == JobStates.Stopped ? $"Stopped by {_stopper}. {_last}" : _last,
         },
         stop);

@@ -22,6 +22,9 @@ public sealed record FollowJobRequest : Request<Ended>
 {
     [Argument("JOB", "The job's id, from mailproxy jobs.")]
     public required string Job { get; init; }
+
+    /// <summary>True to get the reports of the job's own command.</summary>
+    internal bool IsAsCommand { get; init; }
 }
 
 public sealed record StopJobRequest : Request<JobAnswer>

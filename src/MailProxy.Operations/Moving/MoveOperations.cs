@@ -28,14 +28,14 @@ internal static class MoveOperations
         }
     }
 
-    public static Task<Ended> DrainStoreAsync(OperationCall call, DrainStoreRequest request) => MoveManyAsync(call, (context, report) =>
+    public static Task<Ended> DrainStoreAsync(OperationCall call, DrainStoreRequest request) => MoveManyAsync(call, (context, report, stop) =>
         new StoreDrain(
             context, request.Store,
             request.ToMove() with { To = request.To, Weights = BulkRequest.WeightsOf(request.Weights), ByFree = request.By is not null }, report)
-            .RunAsync(call.Stop, call.Abandon));
+            .RunAsync(call.Stop, stop));
 
-    public static Task<Ended> MoveDomainAsync(OperationCall call, MoveDomainRequest request) => MoveManyAsync(call, (context, report) =>
-        new DomainMove(context, request.Domain.ToLowerInvariant(), request.Store, request.ToMove(), report).RunAsync(call.Stop, call.Abandon));
+    public static Task<Ended> MoveDomainAsync(OperationCall call, MoveDomainRequest request) => MoveManyAsync(call, (context, report, stop) =>
+        new DomainMove(context, request.Domain.ToLowerInvariant(), request.Store, request.ToMove(), report).RunAsync(call.Stop, stop));
 
     public static Task<Ended> RebalanceAsync(OperationCall call, RebalanceRequest request) =>
         MoveSlotsAsync(call, new SlotRequest(BulkRequest.WeightsOf(request.Weights), request.Add, null), request.ToRebalance());
@@ -53,14 +53,23 @@ internal static class MoveOperations
         new((text, line) => call.Report(new MoveAnswer(call.SetAside.Complete(line), text)), call.Remarks, call.Notes);
 
     private static Task<Ended> MoveSlotsAsync(OperationCall call, SlotRequest slots, BulkMoveRequest request) =>
-        MoveManyAsync(call, (context, report) => new SlotRebalance(context, slots, request, report).RunAsync(call.Stop, call.Abandon));
+        MoveManyAsync(call, (context, report, stop) => new SlotRebalance(context, slots, request, report).RunAsync(call.Stop, stop));
 
-    private static async Task<Ended> MoveManyAsync(OperationCall call, Func<MoveContext, BulkMoveReport, Task<int>> run)
+    private static async Task<Ended> MoveManyAsync(OperationCall call, Func<MoveContext, BulkMoveReport, CancellationToken, Task<int>> run)
     {
         var report = new BulkMoveReport(OutputOf(call), call.Cluster.Time);
+
+        // Listing the users may take minutes, and leaves no move to finish.
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Abandon);
+        await using var listing = call.Stop.Register(() => stop.CancelAfter(report.IsPlanned ? Timeout.InfiniteTimeSpan : TimeSpan.Zero));
         try
         {
-            return await RunAsync(call, report, context => run(context, report));
+            return await RunAsync(call, report, context => run(context, report, stop.Token));
+        }
+        catch (OperationCanceledException) when (!report.IsPlanned)
+        {
+            report.Problem("Interrupted while the users were listed. Nobody was moved.");
+            return new(IsDone: false);
         }
         catch (OperationCanceledException)
         {

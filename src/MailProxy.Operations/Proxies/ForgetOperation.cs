@@ -1,89 +1,85 @@
 namespace MailProxy.Operations.Proxies;
 
 /// <summary>
-/// <c>mailproxy proxies forget</c>: tells the cluster that a proxy is switched off for good. Commands, moves of users,
-/// pins and changes of a store's servers then do not wait for it.
+/// <c>mailproxy proxies forget</c> and <c>proxies prune</c> tell the cluster that proxies are switched off for good. Commands, moves of users,
+/// pins and changes of a store's servers then do not wait for them.
 /// </summary>
 internal static class ForgetOperation
 {
+    private const string Advice = "Forget it only when it is switched off: it may still serve users.";
+
     public static async Task<ForgottenProxy> ForgetAsync(OperationCall call, ForgetProxyRequest request)
     {
-        var node = request.Node;
-        var consul = call.Cluster.Proxies.Consul ?? throw new OperationException("Routing:Mode is static: there is nothing to forget.");
-        var listed = await consul.Proxies.ListAsync(call.Stop);
-        var registered = await consul.Proxies.RegisteredAsync(call.Stop);
-        var members = await consul.Servers.MembersAsync(call.Stop);
-        var copies = await consul.Servers.CopiesAsync(call.Stop);
-        var stopped = (await consul.Proxies.StoppedAsync(call.Stop)).Select(proxy => proxy.Node).ToList();
-        var known = new SortedSet<string>(
-            [.. listed.Select(proxy => proxy.Node), .. stopped, .. registered.Keys, .. members.Keys, .. copies.Keys], StringComparer.Ordinal);
-        if (!known.Contains(node))
+        var known = await RosterOf(call).KnownAsync(call.Stop);
+        if (known.FirstOrDefault(one => one.Node == request.Node) is not { } proxy)
         {
             throw new OperationException(known.Count == 0
                 ? "No proxy is known."
-                : $"No proxy '{node}' is known. These are: {string.Join(", ", known)}.");
+                : $"No proxy '{request.Node}' is known. These are: {string.Join(", ", known.Select(one => one.Node))}.");
         }
 
-        var listing = listed.FirstOrDefault(proxy => proxy.Node == node);
-        await RequireOffAsync(call, node, listing, isPassing: registered.GetValueOrDefault(node));
-        if (members.ContainsKey(node))
+        if (await TryForgetAsync(call, proxy) is { } refusal)
         {
-            await consul.Servers.ForgetAsync(node, call.Stop);
+            throw new OperationException(refusal);
         }
 
-        var hadCopy = copies.ContainsKey(node) && await TryForgetCopyAsync(call, consul.Servers, node, mayFail: members.ContainsKey(node));
-        if (listing is not null || registered.ContainsKey(node) || stopped.Contains(node))
-        {
-            await LeaveRosterAsync(call, consul, node);
-        }
-
-        return new(node, Forgotten: true) { HadCopy = hadCopy };
+        return new(proxy.Node, Forgotten: true) { HadCopy = proxy.HasCopy };
     }
 
-    private static async Task RequireOffAsync(OperationCall call, string node, ProxyListing? listing, bool isPassing)
+    public static async Task<PrunedProxies> PruneAsync(OperationCall call, PruneProxiesRequest request)
     {
-        const string Advice = "Forget it only when it is switched off: it may still serve users.";
-
-        // An agent cannot update a check whose token has ended, so it may pass for ever. The admin API is the better witness.
-        if (listing is { HasLostConsul: false } || (isPassing && listing?.Admin is null))
+        // Consul is read first. So each of these proxies began before the scheduler's list is made, whatever the clocks say.
+        var group = (await RosterOf(call).KnownAsync(call.Stop)).Where(proxy => proxy.Group == request.Group).ToList();
+        var living = await SchedulerList.ReadAsync(request, call.Stop);
+        if (living.Count == 0)
         {
-            throw new OperationException($"{node} is running, or stopped running less than 30 s ago. {Advice}");
+            throw new OperationException("The list of living proxies is empty, so nobody was forgotten. If all are gone, use 'mailproxy proxies forget'.");
+        }
+
+        if (group.Exists(IsRunning) && !group.Exists(proxy => living.Contains(proxy.Node)))
+        {
+            throw new OperationException(
+                $"The list lacks every proxy of this group, also {group.Find(IsRunning)!.Node}, which runs. Nobody was forgotten. It must have each Node:Name.");
+        }
+
+        List<string> forgotten = [];
+        List<KeptProxy> kept = [];
+        foreach (var proxy in group.Where(proxy => !IsRunning(proxy) && !living.Contains(proxy.Node)))
+        {
+            if (await TryForgetAsync(call, proxy) is { } refusal)
+            {
+                kept.Add(new(proxy.Node, refusal));
+            }
+            else
+            {
+                forgotten.Add(proxy.Node);
+            }
+        }
+
+        return new(forgotten, kept);
+    }
+
+    private static bool IsRunning(KnownProxy proxy) => proxy.Listing is { HasLostConsul: false };
+
+    private static ProxyRoster RosterOf(OperationCall call) =>
+        call.Cluster.Proxies.Consul?.Proxies ?? throw new OperationException("Routing:Mode is static: there is nothing to forget.");
+
+    // Returns null if the proxy is forgotten, and otherwise why not.
+    private static async Task<string?> TryForgetAsync(OperationCall call, KnownProxy proxy)
+    {
+        if (IsRunning(proxy))
+        {
+            return $"{proxy.Node} is running, or stopped running less than 30 s ago. {Advice}";
         }
 
         // Another proxy may have taken the address over.
-        if (listing is not null && await call.Cluster.Proxies.AskEachAsync([listing], ProxyRequests.Cluster.AskAsync, call.Stop) is [{ Value: { } answer }]
-            && answer.Node == node)
+        if (proxy.Listing is { } listing
+            && await call.Cluster.Proxies.AskEachAsync([listing], ProxyRequests.Cluster.AskAsync, call.Stop) is [{ Value: { } answer }]
+            && answer.Node == proxy.Node)
         {
-            throw new OperationException($"{node} has lost Consul, but its admin API answers. {Advice}");
+            return $"{proxy.Node} has lost Consul, but its admin API answers. {Advice}";
         }
-    }
 
-    // A token from before these keys existed must still be able to end the wait of a store's servers.
-    private static async Task<bool> TryForgetCopyAsync(OperationCall call, ServerAdmin servers, string node, bool mayFail)
-    {
-        try
-        {
-            await servers.ForgetCopyAsync(node, call.Stop);
-            return true;
-        }
-        catch (ConsulException refusal) when (mayFail && refusal.Fault == ConsulFault.Denied)
-        {
-            await call.Notes.WriteLineAsync($"Pins still wait for {node}: {refusal.Message}");
-            return false;
-        }
-    }
-
-    // An operator's policy from before these keys existed lacks them, but every proxy's token may write them.
-    private static async Task LeaveRosterAsync(OperationCall call, ClusterAdmin consul, string node)
-    {
-        try
-        {
-            await consul.Proxies.ForgetAsync(node, call.Stop);
-        }
-        catch (ConsulException refusal) when (refusal.Fault == ConsulFault.Denied && call.Cluster.Settings.HasOperatorToken)
-        {
-            using var own = new ClusterAdmin(call.Cluster.Settings.OwnConsul, call.Cluster.Time);
-            await own.Proxies.ForgetAsync(node, call.Stop);
-        }
+        return await RosterOf(call).TryForgetAsync(proxy, call.Stop) ? null : $"{proxy.Node} has just written to Consul again. {Advice}";
     }
 }

@@ -249,11 +249,11 @@ internal static class ProblemKinds
 
     public static ProblemKind ProxyStopped { get; } = OfProxy(
         "proxy_stopped", Warning, "{0} has stopped, and has not come back", "The other proxies have more users.",
-        "On its machine: systemctl status mailproxy-proxy. If it is switched off for good: mailproxy proxies forget {0}");
+        "On its machine: systemctl status mailproxy-proxy, or: kubectl get pod {0}. If it is switched off for good: mailproxy proxies forget {0}");
 
     public static ProblemKind ProxySilent { get; } = OfProxy(
         "proxy_silent", Warning, "{0} does not answer", "If it still serves users, commands do not reach them. Its problems are missing here.",
-        "On its machine: systemctl status mailproxy-proxy. If it is switched off for good: mailproxy proxies forget {0}");
+        "On its machine: systemctl status mailproxy-proxy, or: kubectl get pod {0}. If it is switched off for good: mailproxy proxies forget {0}");
 
     public static ProblemKind ProxyLostConsul { get; } = OfProxy(
         "proxy_lost_consul", Warning, "{0} has lost Consul", "It serves users with old routes, so a user who moves may reach the old store there.",

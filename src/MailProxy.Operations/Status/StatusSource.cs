@@ -39,6 +39,12 @@ internal sealed class StatusSource(string name, Func<OperationCall, Cancellation
 
     private static async Task<IEnumerable<Finding>> VotersAsync(OperationCall call, CancellationToken limit)
     {
+        // Such a Consul has other owners, and the token may not see its servers.
+        if (call.Cluster.Settings.Consul.SessionNode.Length > 0)
+        {
+            return [];
+        }
+
         var voters = await call.Cluster.Proxies.Consul!.VotersAsync(limit);
         var names = voters.Failed.Count == 0 ? "" : $"; no answer from {SettingsComparison.Some(voters.Failed, ", ")}";
         return voters.Alive < voters.Expected ? [ConsulVoterLost.At("", $"{voters.Alive} of {voters.Expected} are left{names}")] : [];

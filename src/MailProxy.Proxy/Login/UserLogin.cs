@@ -26,6 +26,7 @@ internal sealed class UserLogin(
     private DirectoryUser? _user;
     private RouteDecision? _routed;
     private StoreCredential? _credential;
+    private MasterAccount? _refusedAccount;
     private ReturnTurn _turn;
     private ConnectAttempts? _addresses;
     private StoreConnection? _store;
@@ -251,7 +252,7 @@ internal sealed class UserLogin(
         }
 
         var credential = _mode != LoginMode.Session ? StoreCredential.ForTrial(session.Route!.Store!, attempt, services.Settings) : StoreCredential.For(
-            session.Route!.Store!, User, session.Master, attempt, services.Settings, ProtocolNames.Of(Protocol), session.Number);
+            session.Route!.Store!, User, session.Master, attempt, services.Settings, ProtocolNames.Of(Protocol), session.Number, _refusedAccount);
         if (!credential.IsDone)
         {
             return Fail(credential.Report!);
@@ -394,6 +395,13 @@ internal sealed class UserLogin(
         if (reach == Reach.Failed || (reach == Reach.Unclear && answer.Failure != ProxyFailure.StoreTimeout))
         {
             return await ServerFailedAsync(answer.Report!, reach == Reach.Unclear ? MayHaveDied : services.Settings.Limits.Hold);
+        }
+
+        if (_credential!.Master?.MayRetry(addresses.Node, answer.Report) == true && _refusedAccount is null)
+        {
+            _refusedAccount = _credential.Master;
+            EndStoreLogin();
+            return LoginResult.UserMoved;
         }
 
         return answer.Failure == ProxyFailure.StoreReferred && _referrals < ReferralLimit && session.TimeToLive - _referrals > 1 && !HasMoved()

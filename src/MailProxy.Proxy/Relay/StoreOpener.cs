@@ -19,7 +19,13 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             // A session without a user carries incoming mail that an alias forwards to the smarthost. In that case, the proxy does not send the client's IP
             // address by XCLIENT, because smarthosts often accept mail only from IP addresses that they know.
             var hop = smarthost.Hop;
-            var opened = await ConnectAsync(relays, hop with { TellsClient = hop.TellsClient && session.User is not null }, mayReuse: false, deadline);
+            hop = hop with { TellsClient = hop.TellsClient && session.User is not null, Account = hop.Account?.At(relays) };
+            var opened = await ConnectAsync(relays, hop, mayReuse: false, deadline);
+            if (opened.Failure == ProxyFailure.StoreRefusedLogin && hop.Account?.TryPreferOther(relays) == true)
+            {
+                opened = await ConnectAsync(relays, hop with { Account = hop.Account.At(relays, refused: hop.Account) }, mayReuse: false, deadline);
+            }
+
             smarthost.NoteLogin(opened.Report);
             return opened;
         }

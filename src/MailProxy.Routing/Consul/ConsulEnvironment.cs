@@ -46,6 +46,7 @@ public static class ConsulEnvironment
             Datacenter = options.Datacenter,
             Prefix = options.Prefix,
             StoreServiceName = options.StoreServiceName,
+            SessionNode = options.SessionNode,
             WaitTime = options.WaitTime,
             RequestTimeout = options.RequestTimeout,
         };

@@ -66,6 +66,12 @@ public sealed class ConsulOptions
     /// <summary>Name of the Consul service under which stores are registered.</summary>
     public string StoreServiceName { get; set; } = "mail-store";
 
+    /// <summary>
+    /// For a Consul without client agents: the name of a node, such as mailproxy, that this cluster creates in Consul's catalog and binds its sessions to.
+    /// Address then names Consul's servers, and proxies register no service. Empty: sessions belong to the agent that answers.
+    /// </summary>
+    public string SessionNode { get; set; } = "";
+
     /// <summary>How long a blocking query may wait. A blocking query is a request that Consul answers when the data changes.</summary>
     /// <remarks>
     /// After Consul was restored from a snapshot, proxies may need this long to notice a change. Consul adds up to a sixteenth. The sum must stay below 30 s,
@@ -165,6 +171,11 @@ public sealed class ConsulOptions
         if (ServiceNameProblem())
         {
             yield return $"{path}:StoreServiceName: give the name of a Consul service, e.g. mail-store";
+        }
+
+        if (!SessionNode.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-'))
+        {
+            yield return $"{path}:SessionNode: give a name of letters, digits and '-' that no other node in Consul has, e.g. mailproxy";
         }
 
         foreach (var error in SettingRanges.Validate(this, path))

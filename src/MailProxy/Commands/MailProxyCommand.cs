@@ -68,7 +68,6 @@ internal static class MailProxyCommand
         };
         OperationCommand.AddAll(root);
         var stores = root.Subcommands.Single(command => command.Name == "stores");
-        stores.Subcommands.Add(StoresCommands.CreateAdd());
         stores.Subcommands.Add(StoresCommands.CreateRemove());
         remote.AddTo(root);
         return root;

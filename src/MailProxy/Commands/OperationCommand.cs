@@ -69,13 +69,12 @@ internal sealed class OperationCommand : Command
     private static SymbolResult? ResultOf(CommandResult result, Symbol symbol) =>
         symbol is Argument argument ? result.GetResult(argument) : result.GetResult((Option)symbol);
 
-    private Argument<string> AddArgument(Parameter parameter)
+    private Argument AddArgument(Parameter parameter)
     {
-        var argument = new Argument<string>(parameter.Word)
-        {
-            Description = parameter.Rules.Description,
-            Arity = parameter.IsRequired ? ArgumentArity.ExactlyOne : ArgumentArity.ZeroOrOne,
-        };
+        Argument argument = parameter.IsList
+            ? new Argument<string[]>(parameter.Word) { Arity = ArgumentArity.ZeroOrMore }
+            : new Argument<string>(parameter.Word) { Arity = parameter.IsRequired ? ArgumentArity.ExactlyOne : ArgumentArity.ZeroOrOne };
+        argument.Description = parameter.Rules.Description;
         Arguments.Add(argument);
         return argument;
     }

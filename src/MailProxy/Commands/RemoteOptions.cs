@@ -84,7 +84,7 @@ internal sealed class RemoteOptions
                 Patience));
             var command = new AdminCommand(
                 WithoutOwn(args), input, OperationCommand.Operator, OperatorZone.NamesOf(TimeZoneInfo.Local, DateTimeOffset.UtcNow));
-            return await client.RunAsync(url, command, output, errors, failure, CancellationToken.None);
+            return await new RemoteCommand(client, command, output, errors, TimeProvider.System).RunAsync(url, CancellationToken.None) ?? failure;
         }
         catch (CertificateFileException exception)
         {

@@ -7,8 +7,8 @@ internal static class TerminalAudit
 {
     public static async Task<Answer> RunAsync(Operation operation, Request request, OperationCall call)
     {
-        // Each proxy that is searched for mail writes a line of its own.
-        if (!operation.IsAudited(request) || operation.Effect == Effect.ShowsMail)
+        // Each proxy that is searched for mail writes a line of its own. A scheduler's job prunes every minute, and has its own log.
+        if (!operation.IsAudited(request) || operation.Effect == Effect.ShowsMail || request is Operations.Proxies.PruneProxiesRequest)
         {
             return await operation.RunAsync(call, request);
         }

@@ -19,7 +19,7 @@ public sealed class AdminOptions
 
     /// <summary>
     /// File with the token that operators' commands must send: one line of 16 to 512 characters (openssl rand -base64 24). The commands read the same file.
-    /// Empty: no token.
+    /// A token on a second line is accepted too. Empty: no token.
     /// </summary>
     public string TokenFile { get; set; } = "";
 
@@ -93,6 +93,12 @@ public sealed class AdminOptions
     public string Authorities { get; set; } = "";
 
     /// <summary>
+    /// DNS name that the Certificate of every node has, for nodes whose addresses change. Nodes and commands then verify this name, not the host in Url.
+    /// Empty: each certificate names its node's host.
+    /// </summary>
+    public string PeerName { get; set; } = "";
+
+    /// <summary>
     /// DNS names in the Certificate of the operations nodes. If there are any, nodes call each other with their Certificate, and send the token
     /// only to themselves. These names may change things here, and other certificates from Authorities may only look. Empty: all nodes share the token.
     /// </summary>
@@ -132,6 +138,9 @@ public sealed class AdminOptions
         Check(
             Url.Length == 0 || (Uri.TryCreate(Url, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"),
             $"{path}:Url: '{Url}' is not a URL like https://proxy-1.internal:8443.");
+        Check(
+            PeerName.Length == 0 || Uri.CheckHostName(PeerName) == UriHostNameType.Dns,
+            $"{path}:PeerName: '{PeerName}' is not a DNS name like nodes.mailproxy.internal.");
         if (IsOn)
         {
             Check(

@@ -44,6 +44,7 @@ internal static class ClusterConfiguration
             HasSetAsideFolder = () => System.IO.Directory.Exists(SetAsideFolderOf(config, file)),
             LoadProxySettings = () => new(
                 config.Node.HostName, null, config.Authentication.ClearText, config.Limits, config.Stores, CredentialFiles.Load(config.Stores), null, new()),
+            AddStoreAsync = (call, request) => Setup.Registering.AddStoreOperation.RunAsync(call, request, config),
             LoadStoreReach = () => LoadStoreReach(config, file),
         };
     }
@@ -54,13 +55,14 @@ internal static class ClusterConfiguration
         var token = admin.TokenFile.Length == 0 ? null : AdminTokenFile.Load(admin.TokenFile);
         var authorities = admin.Authorities.Length == 0 ? null : PemFiles.LoadCertificates(admin.Authorities);
         var certificate = admin.OperatorCertificate.Length == 0 ? null : PemFiles.LoadWithKey(admin.OperatorCertificate, admin.OperatorKey);
+        var peerName = admin.PeerName.Length == 0 ? null : admin.PeerName;
         if (admin.TrustedOperators.Count == 0)
         {
-            return new(token, authorities, certificate, patience);
+            return new(token, authorities, certificate, patience) { PeerName = peerName };
         }
 
         certificate = admin.Certificate is { } ofNode ? PemFiles.LoadWithKey(ofNode, admin.Key ?? ofNode) : certificate;
-        return new(token, authorities, certificate, patience) { GetsToken = node => node == own };
+        return new(token, authorities, certificate, patience) { PeerName = peerName, GetsToken = node => node == own };
     }
 
     public static string SetAsideFolderOf(ProxyConfig config, string file) =>
@@ -92,7 +94,7 @@ internal static class ClusterConfiguration
             Deleting = new(SetAsideFolderOf(config, file), config.Admin.NfsCacheTime),
         };
 
-        string ReadSecret() => PasswordFile.FindProblem(secret) is { } problem
-            ? throw new MoveException($"Admin:DoveadmPasswordFile: {problem}.") : PasswordFile.Read(secret);
+        IReadOnlyList<string> ReadSecret() => PasswordFile.FindProblem(secret) is { } problem
+            ? throw new MoveException($"Admin:DoveadmPasswordFile: {problem}.") : SecretFile.CurrentPasswords(secret);
     }
 }

@@ -15,6 +15,12 @@ public sealed class NodeOptions
     /// <summary>Host name or IP address at which other nodes reach this node. Empty: HostName.</summary>
     public string Address { get; set; } = "";
 
+    /// <summary>
+    /// Name for the proxies that one scheduler starts, and no other does. 'mailproxy proxies prune' may forget this node when it is silent, and that
+    /// scheduler no longer lists it. Empty: only 'mailproxy proxies forget' does.
+    /// </summary>
+    public string Group { get; set; } = "";
+
     internal string ReachableAddress => Address.Length > 0 ? Address : HostName;
 
     public IEnumerable<string> Validate(string path)

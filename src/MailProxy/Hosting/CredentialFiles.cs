@@ -62,5 +62,9 @@ internal static class CredentialFiles
         store.Authorities.Length == 0 ? null : PemFiles.LoadCertificates(store.Authorities),
         store.CertificateName.Length == 0 ? null : store.CertificateName);
 
-    private static MasterAccount Account(string user, string passwordFile) => new(user, new Secret(Encoding.UTF8.GetBytes(PasswordFile.Read(passwordFile))));
+    private static MasterAccount Account(string user, string passwordFile)
+    {
+        var passwords = SecretFile.CurrentPasswords(passwordFile).Distinct().Select(password => new Secret(Encoding.UTF8.GetBytes(password))).ToList();
+        return new(user, passwords[0], passwords.ElementAtOrDefault(1));
+    }
 }

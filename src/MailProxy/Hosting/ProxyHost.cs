@@ -161,6 +161,7 @@ internal sealed class ProxyHost : INode
 
         void Map(WebApplication routes)
         {
+            NodeName.Require(routes, _config.Node.Name);
             new AuditEndpoints(audit, logger).Map(routes);
             new LockEndpoints(watch.Node, logger).Map(routes);
             new DirectoryEndpoints(watch.Node, logger).Map(routes);
@@ -215,6 +216,7 @@ internal sealed class ProxyHost : INode
             var url = _admin is null ? null : ProxyAddresses.AdminUrl(_config.Admin, _admin.EndPoint, _config.Node);
             var participation = new MoveParticipation(_config.Node.Name, ProgramVersion.Text, url)
             {
+                Group = _config.Node.Group is "" ? null : _config.Node.Group,
                 HasOwnUsers = () => Running.Directory.HasLocalCopy(),
 
                 // A reload may add listeners, and sessions outlast a listener that it removes.

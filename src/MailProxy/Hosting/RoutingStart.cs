@@ -29,11 +29,11 @@ internal static class RoutingStart
         }
     }
 
-    /// <summary>Returns null if there is no Consul, or no address at which Consul could check the node's health.</summary>
+    /// <summary>Returns null if there is no Consul agent, or no address at which Consul could check the node's health.</summary>
     public static ProxyRegistration? Register(
         ProxyConfig config, IPEndPoint? health, IEnumerable<(ListenerOptions Listener, EndPoint Bound)> listeners, ILoggerFactory loggers, TimeProvider time)
     {
-        if (health is null || config.Routing.Mode != RoutingMode.Consul || config.Listeners.Count == 0)
+        if (health is null || config.Routing.Mode != RoutingMode.Consul || config.Listeners.Count == 0 || config.Consul.SessionNode.Length > 0)
         {
             return null;
         }

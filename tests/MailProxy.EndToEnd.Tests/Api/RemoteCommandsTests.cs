@@ -13,7 +13,7 @@ public sealed class RemoteCommandsTests
     [
         "check", "dev", "domain", "import", "import csv", "import director", "import passwd", "import popmap", "init", "proxy", "settings", "store",
         "store archive", "directory", "operators", "operators add", "operators remove", "routes", "store adopt", "store backup", "init cluster",
-        "init consul", "stores add", "stores remove",
+        "init consul", "stores remove",
         "store convert", "store import", "store promote", "store repair", "store restore", "store verify", "user", "user add", "user password", "",
     ];
 
@@ -37,6 +37,8 @@ public sealed class RemoteCommandsTests
     [InlineData("user flush a@example.org --admin 192.0.2.1:80")]
     [InlineData("sessions --api http://192.0.2.1")]
     [InlineData("import users.txt")]
+    [InlineData("proxies prune mail --list /bin/sh")]
+    [InlineData("stores add store-3 192.0.2.1 --agent 192.0.2.1:8500")]
     [InlineData("proxy -c x")]
     public void What_concerns_the_nodes_machine_is_refused(string line) =>
         Assert.NotNull(RemoteCommands.RefusalAtNode(MailProxyCommand.ParseRemote(line.Split(' '))));

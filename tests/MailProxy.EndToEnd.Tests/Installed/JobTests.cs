@@ -33,7 +33,10 @@ public sealed class JobTests
             await using var terminal = cluster.StartAt(First, "user", "move", user, "store-2");
             await stuck.HeldAsync();
             await cluster.Nodes[First].KillAsync();
-            Assert.Equal(1, await terminal.ExitAsync());
+            await terminal.SeeAsync("at another node");
+            await stuck.DisposeAsync();
+            await cluster.JobAsync("done");
+            Assert.True(await terminal.ExitAsync() == 0, terminal.Output);
         }
 
         Assert.Equal(Second, (string?)(await cluster.JobAsync("done"))["node"]);

@@ -11,6 +11,23 @@ public sealed class PasswordFilesTests
 {
     private const string User = "alice@example.org";
 
+    [Theory]
+    [InlineData("master-secret\nanother\n")]
+    [InlineData("another\r\nmaster-secret\r\n")]
+    public async Task Either_line_of_the_master_password_may_be_the_one_that_the_store_takes(string lines)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no SIGHUP.");
+        using var folder = new TempDirectory();
+        await using var node = await RelayingNode.StartAsync(folder, stores: 1, _ => { });
+
+        await File.WriteAllTextAsync(folder.File("master"), lines);
+        node.Proxy.HangUp();
+        await node.Proxy.SeeAsync("is unchanged; the files that it names were read again");
+
+        Assert.Empty(await node.InboxAsync(User));
+        Assert.Empty(await node.InboxAsync(User));
+    }
+
     [Fact]
     public async Task Sighup_reads_the_master_password_and_the_relays_files_again()
     {

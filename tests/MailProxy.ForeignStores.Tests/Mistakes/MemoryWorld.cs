@@ -199,7 +199,7 @@ internal sealed class MemoryWorld(Site site) : IWorld
         {
             Network = turnstile.BeforeMail(_network),
         };
-        var foreign = new ForeignStoreAccess(logins, () => MemoryStore.Password, new(ScriptCheck.ProblemOf, ScriptFolders.Rename));
+        var foreign = new ForeignStoreAccess(logins, () => [MemoryStore.Password], new(ScriptCheck.ProblemOf, ScriptFolders.Rename));
         return new()
         {
             Consul = consul,

@@ -126,7 +126,7 @@ internal static class ForeignAnswers
     private static bool Doveadm(byte[] octets, Random random)
     {
         using var http = new HttpClient(new FixedAnswer(octets)) { BaseAddress = new("http://127.0.0.1:1") };
-        var doveadm = new Doveadm(http, "store", "password", new(), TimeProvider.System);
+        var doveadm = new Doveadm(http, "store", ["password"], new(), TimeProvider.System);
         var files = new DovecotFiles(doveadm, "alice");
         var answer = Try(doveadm.RunAsync("user", [], default));
         Assert.True(answer is null or { Rows: not null, Exit: 0 } or { Rows: null, Exit: > 0 });

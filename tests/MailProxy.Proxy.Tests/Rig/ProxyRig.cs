@@ -71,6 +71,8 @@ internal sealed class ProxyRig : IAsyncDisposable
 
     public RelayOptions Relay { get; } = new();
 
+    public Directory.Secret? SecondRelayPassword { get; set; }
+
     public SubmissionOptions Submission { get; } = new();
 
     public MilterOptions Milter { get; } = new();
@@ -235,7 +237,7 @@ internal sealed class ProxyRig : IAsyncDisposable
             Milter = Milter,
             RelayAccess = new RelayAccess(
                 new StoreTlsIdentity(_authority.Authorities, null),
-                Relay.User.Length == 0 ? null : new MasterAccount(Relay.User, new Directory.Secret("relay-secret"u8.ToArray()))),
+                Relay.User.Length == 0 ? null : new MasterAccount(Relay.User, new Directory.Secret("relay-secret"u8.ToArray()), SecondRelayPassword)),
         };
         return new ProxyNode(
             Settings, Transport, Users ?? new UnavailableDirectory(_directory, () => DirectoryIsAway), Router,

@@ -171,27 +171,41 @@ public abstract class SubmissionRulesSuite(RigTransport on)
         await client.ExpectAsync(heard);
     }
 
-    [Fact]
-    public async Task The_login_at_a_relay_follows_tls()
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task The_login_at_a_relay_follows_tls_and_tries_the_second_password_after_a_refusal(bool isReplaced)
     {
-        await using var rig = new ProxyRig(on);
+        await using var rig = new ProxyRig(on) { SecondRelayPassword = new("new-secret"u8.ToArray()) };
         await using var smarthost = await rig.StoreAsync("smart", 2525);
         rig.Relay.Smarthost = rig.HostAndPortOf("smart", 2525);
         rig.Relay.User = "proxy";
         var client = await LogInAsync(rig);
         var proxy = await NameFriendAsync(client, smarthost);
-        await proxy.SendAsync("250-smart\r\n250 STARTTLS\r\n");
-        await proxy.ExpectAsync("STARTTLS");
-        await proxy.SendLineAsync("220 go");
-        Assert.Equal(TlsOutcome.Done, await proxy.Connection.Features.Get<ITlsFeature>()!.BecomeServerAsync(rig.StoreTls("smart"), CancellationToken.None));
-        await proxy.ExpectAsync("EHLO mail.example.org");
-        await proxy.SendAsync("250-smart\r\n250 AUTH PLAIN\r\n");
-        await proxy.ExpectAsync("AUTH PLAIN " + Convert.ToBase64String("\0proxy\0relay-secret"u8));
+        await ExpectLoginAsync("\0proxy\0relay-secret");
+        if (isReplaced)
+        {
+            await proxy.SendLineAsync("535 5.7.8 wrong");
+            proxy = await smarthost.AcceptOneAsync();
+            await proxy.SendLineAsync("220 smart ESMTP");
+            await proxy.ExpectAsync("EHLO mail.example.org");
+            await ExpectLoginAsync("\0proxy\0new-secret");
+        }
+
         await proxy.SendLineAsync("235 2.7.0 in");
         await proxy.ExpectAsync("MAIL FROM:<alice@example.org>");
         await proxy.SendLineAsync("250 OK");
         await proxy.TakeRecipientAsync("friend@elsewhere.example");
         await client.ExpectAsync("250 *");
+
+        async Task ExpectLoginAsync(string plain)
+        {
+            await proxy.SendAsync("250-smart\r\n250 STARTTLS\r\n");
+            await proxy.ExpectAsync("STARTTLS");
+            await proxy.SendLineAsync("220 go");
+            Assert.Equal(TlsOutcome.Done, await proxy.Connection.Features.Get<ITlsFeature>()!.BecomeServerAsync(rig.StoreTls("smart"), CancellationToken.None));
+            await proxy.ExpectAsync("EHLO mail.example.org");
+            await proxy.SendAsync("250-smart\r\n250 AUTH PLAIN\r\n");
+            await proxy.ExpectAsync("AUTH PLAIN " + Convert.ToBase64String(System.Text.Encoding.ASCII.GetBytes(plain)));
+        }
     }
 
     [Fact]

@@ -35,6 +35,25 @@ public sealed class AclContract(ConsulTargets targets) : IClassFixture<ConsulTar
         }
     }
 
+    [Fact, Trait(Testing.Tier.Name, Testing.Tier.Servers)]
+    public async Task Without_agents_a_session_belongs_to_the_one_node_that_the_policy_names()
+    {
+        Assert.SkipWhen(ConsulProcess.Binary is null, "needs Consul: run tests/install");
+        var policy = Consul.Setup.ConsulPolicy.OfProxy(new() { SessionNode = "mailproxy" });
+        var options = await targets.OptionsAsync(ConsulTarget.Started, policy.Text);
+        using var ofAgent = new ConsulClient(options, null, TimeProvider.System);
+        using var own = new ConsulClient(new() { Address = options.Address, Token = options.Token, SessionNode = "mailproxy" }, null, TimeProvider.System);
+
+        var id = await own.Session.CreateAsync(new() { Ttl = "60s" }, None);
+
+        using var answer = await targets.SendRawAsync(ConsulTarget.Started, HttpMethod.Get, $"/v1/session/info/{id}");
+        var info = await answer.Content.ReadAsStringAsync(None);
+        Assert.Contains("\"Node\":\"mailproxy\"", info, StringComparison.Ordinal);
+        Assert.DoesNotContain("serfHealth", info, StringComparison.Ordinal);
+        Assert.True(await own.Session.RenewAsync(id, None));
+        Assert.Equal(ConsulFault.Denied, (await Assert.ThrowsAsync<ConsulException>(() => ofAgent.Session.CreateAsync(new(), None))).Fault);
+    }
+
     [Theory, MemberData(nameof(Targets))]
     public async Task A_read_only_token_cannot_write_or_delete(ConsulTarget target)
     {

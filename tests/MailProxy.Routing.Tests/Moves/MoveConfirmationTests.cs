@@ -55,15 +55,15 @@ public sealed class MoveConfirmationTests
     }
 
     [Fact]
-    public async Task A_proxy_that_serves_without_its_key_is_waited_for()
+    public async Task A_proxy_of_another_cluster_in_the_same_service_is_not_waited_for()
     {
         await using var moves = await MoveCluster.StartAsync();
         await moves.NodeAsync("proxy-1");
-        await moves.Cluster.Consul.Agent.RegisterServiceAsync(RunningCluster.Store("proxy-old") with { Name = "mail-proxy" }, CancellationToken.None);
+        await moves.Cluster.Consul.Agent.RegisterServiceAsync(RunningCluster.Store("other-1") with { Name = "mail-proxy" }, CancellationToken.None);
         await using var handle = await moves.Ledger.BeginAsync(MoveCluster.NewMove(), CancellationToken.None);
         await handle.WriteAsync(handle.Move with { Step = MoveStep.Confirming }, CancellationToken.None);
 
-        await MoveCluster.WaitForUnconfirmedAsync(handle, "proxy-old");
+        await MoveCluster.WaitForUnconfirmedAsync(handle);
     }
 
     [Fact]

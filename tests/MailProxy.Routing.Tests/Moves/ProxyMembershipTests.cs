@@ -14,6 +14,9 @@ public sealed class ProxyMembershipTests
 {
     private static readonly ConsulKeys Keys = new("mailproxy");
 
+    // The watches of the proxy's own keys make no pause that the tests could take for its turn's.
+    private static readonly Consul.Watch.WatchOptions Rare = new() { MinInterval = TimeSpan.FromHours(1), FirstBackoff = TimeSpan.FromHours(1) };
+
     [Fact]
     public async Task An_idle_proxy_renews_its_session_and_writes_almost_nothing()
     {
@@ -22,8 +25,7 @@ public sealed class ProxyMembershipTests
         using var handler = new CountingHandler();
         using var consul = new ConsulClient(new ConsulOptions { Address = agent.Address }, handler, TimeProvider.System);
         var (time, routes) = (new PauseWatchingTime(), new AppliedRoutes(5, 0, null));
-        await using var membership =
-            new ProxyMembership(consul, Keys, new MoveParticipation("proxy-1", "1"), () => Volatile.Read(ref routes), time, new RecordingLogger());
+        await using var membership = new ProxyMembership(consul, Keys, new("proxy-1", "1"), () => Volatile.Read(ref routes), Rare, time, new RecordingLogger());
         membership.Start();
         await membership.ListedAsync.WaitAsync(TimeSpan.FromSeconds(20));
         for (var second = 0; second < 50; second++)
@@ -36,7 +38,7 @@ public sealed class ProxyMembershipTests
         await time.SeePauseAsync();
         Assert.Equal(2, handler.Count("PUT /v1/kv/"));
         Assert.InRange(handler.Count("PUT /v1/session/renew/"), 9, 11);
-        Assert.Equal(handler.All, 3 + handler.Count("PUT /v1/session/renew/"));
+        Assert.Equal(3 + handler.Count("PUT /v1/session/renew/"), handler.Count("PUT "));
 
         // The proxy reports a new version of its routes within a second.
         Volatile.Write(ref routes, new AppliedRoutes(6, 0, null));
@@ -62,8 +64,7 @@ public sealed class ProxyMembershipTests
             }),
             TimeProvider.System);
         var time = new PauseWatchingTime();
-        await using var membership =
-            new ProxyMembership(consul, Keys, new MoveParticipation("proxy-1", "1"), () => new AppliedRoutes(0, 0, null), time, new RecordingLogger());
+        await using var membership = new ProxyMembership(consul, Keys, new("proxy-1", "1"), () => new(0, 0, null), Rare, time, new RecordingLogger());
         membership.Start();
         await time.PassPauseAsync();
         await time.SeePauseAsync();

@@ -14,18 +14,16 @@ public sealed class RollCallTests
 
     [Theory]
     [InlineData("its key is still there")]
-    [InlineData("only its service is left")]
+    [InlineData("only its lasting key is left")]
     [InlineData("only its membership is left")]
     public async Task A_proxy_that_was_cut_off_during_the_copy_is_found_before_the_hold(string trace)
     {
         await using var moves = await MoveCluster.StartAsync();
-        var consul = moves.Cluster.Consul;
         await using var handle = await moves.Ledger.BeginAsync(MoveCluster.NewMove(), CancellationToken.None);
         await (trace switch
         {
             "its key is still there" => ReportAsync(moves, "proxy-2"),
-            "only its service is left" =>
-                consul.Agent.RegisterServiceAsync(RunningCluster.Store("proxy-2") with { Name = "mail-proxy" }, CancellationToken.None),
+            "only its lasting key is left" => moves.Cluster.PutAsync("mailproxy/proxies/.known/proxy-2", "{}"),
             _ => moves.Cluster.PutAsync("mailproxy/members/proxy-2", "{}"),
         });
         var steps = new List<MoveStep>();

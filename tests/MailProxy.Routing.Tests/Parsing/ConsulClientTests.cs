@@ -166,7 +166,6 @@ public sealed class ConsulClientTests
         File.Delete(file);
         Assert.False((await consul.Kv.GetAsync("k", default, None)).Found);
         handler.Wanted = "newer-secret";
-        await Assert.ThrowsAsync<ConsulException>(() => consul.Kv.GetAsync("k", default, None));
         var unreadable = await Assert.ThrowsAsync<ConsulException>(() => consul.Kv.GetAsync("k", default, None));
         Assert.Contains(file, unreadable.Message, StringComparison.Ordinal);
     }

@@ -52,14 +52,12 @@ public sealed class PinPruneTests
         Assert.Equal(["bob@example.org"], await rig.PinsAsync());
     }
 
-    [Theory]
-    [InlineData("passing")]
-    [InlineData("critical")]
-    public async Task No_pin_goes_while_a_registered_proxy_is_silent(string status)
+    [Fact]
+    public async Task No_pin_goes_while_a_known_proxy_is_silent()
     {
         await using var rig = await DrainRig.StartAsync();
         await PinAsync(rig, [("alice@example.org", "s2", "s2")]);
-        await rig.Consul.Consul.Agent.RegisterServiceAsync(new() { Id = "cut-off", Name = "mail-proxy", Check = new() { Ttl = "600s", Status = status } }, default);
+        await rig.Consul.PutAsync("mailproxy/proxies/.known/cut-off", "{}");
 
         Assert.Contains("cut-off", (await Assert.ThrowsAsync<MoveException>(() => rig.PruneAsync())).Message, StringComparison.Ordinal);
 
@@ -75,7 +73,7 @@ public sealed class PinPruneTests
         await PinAsync(rig, [("alice@example.org", "s2", "s2")]);
         await using (var proxy = new RoutingService(rig.Consul.Options, NullLoggerFactory.Instance, TimeProvider.System))
         {
-            proxy.TakePart(new MoveParticipation("resting", "1") { HasOwnUsers = () => hasOwnUsers }, rig.Cluster);
+            proxy.TakePart(new MoveParticipation("resting", "1") { HasOwnUsers = () => hasOwnUsers, Departure = () => ProxyDeparture.ForAWhile }, rig.Cluster);
             proxy.Start();
             await proxy.ReadyAsync(TestContext.Current.CancellationToken);
         }
@@ -83,8 +81,8 @@ public sealed class PinPruneTests
         Assert.Equal(hasOwnUsers, Assert.Single(await rig.PruneAsync()).Stays?.Contains("proxies forget resting", StringComparison.Ordinal) == true);
 
         using var admin = new ClusterAdmin(rig.Consul.Options, TimeProvider.System);
-        Assert.Equal(hasOwnUsers ? [new("resting", false)] : [], (await admin.Servers.CopiesAsync(default)).ToList());
-        await admin.Servers.ForgetCopyAsync("resting", default);
+        Assert.Equal(hasOwnUsers, Assert.Single(await admin.Proxies.KnownAsync(default), proxy => proxy.Node == "resting").HasCopy);
+        await admin.Proxies.ForgetAsync("resting", default);
         await rig.PruneAsync();
         Assert.Empty(await rig.PinsAsync());
     }

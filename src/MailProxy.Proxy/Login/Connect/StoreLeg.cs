@@ -37,6 +37,3 @@ internal sealed record StoreLeg(
     /// <summary>Set by a probe's dialogue: whether the server offers XCLIENT. Null in IMAP, where no reply shows the like.</summary>
     public bool? OffersXclient { get; set; }
 }
-
-/// <summary>The proxy's own account at the stores. With this account, the proxy can log in as any user.</summary>
-public sealed record MasterAccount(string User, Secret Password);

@@ -13,9 +13,18 @@ public sealed class OperatorLogin(
     public async Task<ConnectionContext> LogInAsync(StoreNode store, MailProtocol protocol, string user, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(store);
+        var account = master?.At(store);
+        return await TryLogInAsync(store, protocol, user, account, mayRetry: true, cancellationToken)
+            ?? (await TryLogInAsync(store, protocol, user, master!.At(store, refused: account), mayRetry: false, cancellationToken))!;
+    }
+
+    // Returns null if the account's other password is to be tried.
+    private async Task<ConnectionContext?> TryLogInAsync(
+        StoreNode store, MailProtocol protocol, string user, MasterAccount? account, bool mayRetry, CancellationToken cancellationToken)
+    {
         var method = StoreLoginMethods.ForCommands(store, options) switch
         {
-            StoreLoginMethod.Master or StoreLoginMethod.Common when master is null => throw new IOException("Stores:MasterUser is not set"),
+            StoreLoginMethod.Master or StoreLoginMethod.Common when account is null => throw new IOException("Stores:MasterUser is not set"),
             StoreLoginMethod.Token when tokens is null => throw new IOException("Stores:TokenKeyFile is not set"),
             StoreLoginMethod.Password or StoreLoginMethod.Bearer => throw new IOException("the store takes only the user's own password or token"),
             var known => known ?? throw new IOException($"there is no login method '{store.Login}'"),
@@ -40,8 +49,8 @@ public sealed class OperatorLogin(
             }
 
             var upgrade = !port.IsImplicit && store.Tls == StoreTlsMode.StartTls ? settings : null;
-            var (sent, password) = method == StoreLoginMethod.Common ? (StoreLoginMethod.Password, master!.Password) : (method, secret);
-            var leg = new StoreLeg(store, user, sent, master, password, upgrade, 0, null, null, 1, "");
+            var (sent, password) = method == StoreLoginMethod.Common ? (StoreLoginMethod.Password, account!.Password) : (method, secret);
+            var leg = new StoreLeg(store, user, sent, account, password, upgrade, 0, null, null, 1, "");
             IStoreDialogue dialogue = protocol switch
             {
                 MailProtocol.Pop3 => new Pop3.Pop3StoreDialogue(tellClientAddress: false),
@@ -52,6 +61,13 @@ public sealed class OperatorLogin(
             if (answer.IsDone)
             {
                 return connection;
+            }
+
+            if (method is StoreLoginMethod.Master or StoreLoginMethod.Common && account!.MayRetry(store, answer.Report) && mayRetry)
+            {
+                connection.Abort();
+                await connection.DisposeAsync();
+                return null;
             }
 
             // Dovecot hangs up after a master login for a user whom its userdb lacks.

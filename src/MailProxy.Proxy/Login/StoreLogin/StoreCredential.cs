@@ -17,7 +17,7 @@ internal sealed class StoreCredential : IDisposable
     /// <summary>True if the secret is the password or token that the client has sent.</summary>
     public bool IsClients { get; private init; }
 
-    /// <summary>The proxy's account at the store, for <see cref="StoreLoginMethod.Master"/>.</summary>
+    /// <summary>The proxy's account at the store, if its password is sent.</summary>
     public MasterAccount? Master { get; private init; }
 
     /// <summary>The client's password, whatever the store's login method is.</summary>
@@ -36,15 +36,17 @@ internal sealed class StoreCredential : IDisposable
     /// a secret for the method. After a failure, the client is told to try again later, and the log tells operators what to configure.
     /// </summary>
     /// <param name="master">The master user (an administrator who logs in as the user). Null if the client sent the user's own password.</param>
+    /// <param name="refused">The proxy's account with a password that this login has tried in vain, or null.</param>
     public static Outcome<StoreCredential> For(
-        StoreNode node, DirectoryUser user, string? master, LoginAttempt attempt, ProxySettings settings, string protocol, ulong sessionNumber)
+        StoreNode node, DirectoryUser user, string? master, LoginAttempt attempt, ProxySettings settings, string protocol, ulong sessionNumber,
+        MasterAccount? refused = null)
     {
         if (StoreLoginMethods.Of(node, settings.Stores.Login) is not { } method)
         {
             return Outcome<StoreCredential>.Failed(ProxyFailure.NoRoute, $"{node.Id} asks for the login method '{node.Login}', which does not exist");
         }
 
-        var account = settings.MasterAt(node);
+        var account = settings.MasterAt(node)?.At(node, refused);
         switch (method)
         {
             case StoreLoginMethod.Master when account is null:
@@ -54,7 +56,7 @@ internal sealed class StoreCredential : IDisposable
                     $"{node.Id} asks for login 'common', but this proxy has no password for it: "
                     + "set Stores:MasterUser and Stores:MasterPasswordFile");
             case StoreLoginMethod.Common:
-                return new StoreCredential(StoreLoginMethod.Password, account.Password, null);
+                return new StoreCredential(StoreLoginMethod.Password, account.Password, null) { Master = account };
             case StoreLoginMethod.Token when settings.Tokens is null:
                 return Refused($"{node.Id} asks for login 'token', but this proxy cannot sign any: set Stores:TokenKeyFile");
             case StoreLoginMethod.Token:
@@ -63,7 +65,7 @@ internal sealed class StoreCredential : IDisposable
             case StoreLoginMethod.Password or StoreLoginMethod.Bearer:
                 return OfClient(node, method, user, master, attempt);
             default:
-                return new StoreCredential(method, attempt.Secret, null) { Master = account };
+                return new StoreCredential(method, attempt.Secret, null) { Master = method == StoreLoginMethod.Master ? account : null };
         }
     }
 

@@ -17,7 +17,7 @@ public sealed class ConsulClient : IConsulClient
         (Txn, Kv) = (txn, new KvEndpoint(_http, txn));
         Health = new HealthEndpoint(_http);
         Agent = new AgentEndpoint(_http);
-        Session = new SessionEndpoint(_http);
+        Session = new SessionEndpoint(_http, options.SessionNode);
         Status = new StatusEndpoint(_http);
         Acl = new AclEndpoint(_http);
         Catalog = new CatalogEndpoint(_http);

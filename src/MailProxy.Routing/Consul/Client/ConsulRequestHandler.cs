@@ -14,6 +14,8 @@ internal sealed class ConsulRequestHandler(HttpMessageHandler network, ConsulOpt
     // 64 MiB is enough to list several hundred thousand pins. A pin is a Consul key that assigns one user to a store.
     public const long MaxAnswerBytes = 64 * 1024 * 1024;
 
+    private const string TokenHeader = "X-Consul-Token";
+
     private static readonly AsyncLocal<StrongBox<bool>?> Filtered = new();
 
     private readonly ConsulToken _token = new(options);
@@ -28,15 +30,18 @@ internal sealed class ConsulRequestHandler(HttpMessageHandler network, ConsulOpt
     {
         var timeout = TimeoutOf(request.RequestUri!);
         request.RequestUri = WithScope(request.RequestUri!);
-        Authorize(request.Headers);
+        var token = _token.Read();
+        Authorize(request.Headers, token);
         using var limit = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
             var response = await ReceiveAsync(request, either.Token);
-            if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
+            if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden && _token.IsReplaced(token))
             {
-                _token.Forget();
+                response.Dispose();
+                Authorize(request.Headers, _token.Read());
+                response = await ReceiveAsync(request, either.Token);
             }
 
             Filtered.Value?.Value = response.Headers.TryGetValues("X-Consul-Results-Filtered-By-ACLs", out var values) && values.Contains("true");
@@ -63,16 +68,17 @@ internal sealed class ConsulRequestHandler(HttpMessageHandler network, ConsulOpt
         }
     }
 
-    private void Authorize(HttpRequestHeaders headers)
+    private void Authorize(HttpRequestHeaders headers, string? token)
     {
         if (options.HttpAuth.Length != 0)
         {
             headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(options.HttpAuth)));
         }
 
-        if (_token.Read() is { } secret)
+        headers.Remove(TokenHeader);
+        if (token is not null)
         {
-            headers.TryAddWithoutValidation("X-Consul-Token", secret);
+            headers.TryAddWithoutValidation(TokenHeader, token);
         }
     }
 

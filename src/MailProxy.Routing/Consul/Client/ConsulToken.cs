@@ -17,13 +17,15 @@ internal sealed class ConsulToken(ConsulOptions options)
         return token.Length == 0 ? null : token;
     }
 
-    /// <summary>Makes the next request read the token file again. Call this when Consul has refused a request.</summary>
-    public void Forget()
+    /// <summary>Reads the file again, and returns true if it has another token than the one that Consul has refused.</summary>
+    public bool IsReplaced(string? refused)
     {
         if (options.TokenFile.Length != 0)
         {
             _known = null;
         }
+
+        return Read() != refused;
     }
 
     private string ReadFile()

@@ -1,12 +1,29 @@
 namespace MailProxy.Routing.Consul.Client;
 
 /// <summary>Consul's HTTP endpoint <c>/v1/session</c>.</summary>
-internal sealed class SessionEndpoint(ConsulHttp http) : IConsulSession
+/// <param name="node">The setting <see cref="ConsulOptions.SessionNode"/>.</param>
+internal sealed class SessionEndpoint(ConsulHttp http, string node) : IConsulSession
 {
     public async Task<string> CreateAsync(SessionDefinition session, CancellationToken cancellationToken)
     {
-        var body = JsonSerializer.SerializeToUtf8Bytes(session, ConsulJson.Default.SessionDefinition);
-        return (await http.SendAsync(HttpMethod.Put, "session/create", "", body, cancellationToken)).Require().Json(ConsulJson.Default.SessionCreated).Id;
+        if (node.Length == 0)
+        {
+            return await SendAsync(session, cancellationToken);
+        }
+
+        // No agent speaks for this node, so it has no checks, and only the TTL ends its sessions.
+        session = session with { Node = node, Checks = [] };
+        try
+        {
+            return await SendAsync(session, cancellationToken);
+        }
+        catch (ConsulException exception) when (exception.Fault == ConsulFault.Temporary)
+        {
+            // The node is missing at the first start, and after a loss of Consul's data.
+            var body = JsonSerializer.SerializeToUtf8Bytes(new(node), SetupJson.Default.BareNode);
+            (await http.SendAsync(HttpMethod.Put, "catalog/register", "", body, cancellationToken)).Require();
+            return await SendAsync(session, cancellationToken);
+        }
     }
 
     public async Task<bool> RenewAsync(string id, CancellationToken cancellationToken) =>
@@ -20,4 +37,15 @@ internal sealed class SessionEndpoint(ConsulHttp http) : IConsulSession
         var reply = await http.SendAsync(HttpMethod.Get, "session/info/" + ConsulKey.Escape(id), "", null, cancellationToken);
         return reply.Require().Json(ConsulJson.Default.ListSessionInfo).FirstOrDefault();
     }
+
+    private async Task<string> SendAsync(SessionDefinition session, CancellationToken stop)
+    {
+        var body = JsonSerializer.SerializeToUtf8Bytes(session, ConsulJson.Default.SessionDefinition);
+        var reply = await http.SendAsync(HttpMethod.Put, "session/create", "", body, stop);
+        reply = node.Length == 0 ? reply : reply with { Rule = $"session \"{node}\" {{ policy = \"write\" }}" };
+        return reply.Require().Json(ConsulJson.Default.SessionCreated).Id;
+    }
 }
+
+/// <summary>A node that stands for no machine. Consul demands an address, and nobody uses it. A node that exists stays as it is.</summary>
+internal sealed record BareNode(string Node, string Address = "127.0.0.1", bool SkipNodeUpdate = true);

@@ -2,7 +2,7 @@ namespace MailProxy.Routing.Consul.Membership;
 
 /// <summary>
 /// Keeps a Consul session alive. The session can lock keys, and these locks end when the session ends. The session is renewed three times per TTL. If no
-/// renewal succeeds for a whole TTL, the session is treated as lost.
+/// renewal succeeds, the session is treated as lost shortly before Consul would end it.
 /// </summary>
 internal sealed class ConsulLease : IAsyncDisposable
 {
@@ -18,19 +18,23 @@ internal sealed class ConsulLease : IAsyncDisposable
     // The TTL of a command's session. If the command crashes, its locks end within twice this time.
     private static readonly TimeSpan CommandTtl = TimeSpan.FromSeconds(15);
 
+    // Consul ends a session after twice its TTL (SessionTTLMultiplier), and a new leader begins that time again. An election may take longer than one TTL.
+    private static readonly TimeSpan Lifetime = (2 * CommandTtl) - TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan RenewEvery = CommandTtl / 3;
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(3);
 
     private readonly BackgroundLoop _loop = new();
-    private readonly CancellationTokenSource _lost = new();
+    private readonly CancellationTokenSource _lost;
     private readonly IConsulClient _consul;
-    private readonly TimeSpan _ttl;
     private readonly TimeProvider _time;
-    private long _lastSent;
     private int _disposed;
 
-    private ConsulLease(IConsulClient consul, string id, TimeSpan ttl, long created, TimeProvider time)
+    private ConsulLease(IConsulClient consul, string id, long created, TimeProvider time)
     {
-        (_consul, Id, _ttl, _time, _lastSent) = (consul, id, ttl, time, created);
+        (_consul, Id, _time, _lost) = (consul, id, time, new(Timeout.InfiniteTimeSpan, time));
+        Extend(created);
         _loop.Run(RenewAsync);
     }
 
@@ -66,6 +70,7 @@ internal sealed class ConsulLease : IAsyncDisposable
         }
 
         await _loop.DisposeAsync();
+        _lost.CancelAfter(Timeout.InfiniteTimeSpan);
         using var limit = new CancellationTokenSource(StopLimit, _time);
         try
         {
@@ -84,20 +89,18 @@ internal sealed class ConsulLease : IAsyncDisposable
 
         // Only the TTL ends a command's session. While a link between two sites is cut, gossip keeps calling nodes failed that still reach the leader.
         var id = await consul.Session.CreateAsync(session with { Checks = [] }, stop);
-        return new ConsulLease(consul, id, CommandTtl, created, time);
+        return new ConsulLease(consul, id, created, time);
     }
+
+    private void Extend(long sent) => _lost.CancelAfter(TimeSpan.FromTicks(Math.Max(0, (Lifetime - _time.GetElapsedTime(sent)).Ticks)));
 
     private async Task RenewAsync()
     {
         try
         {
-            while (!_lost.IsCancellationRequested)
+            for (var pause = RenewEvery; !_lost.IsCancellationRequested; pause = await TryRenewAsync() ? RenewEvery : RetryPause)
             {
-                await Task.Delay(_ttl / 3, _time, _loop.Token);
-                if (!await TryRenewAsync() || _time.GetElapsedTime(_lastSent) >= _ttl)
-                {
-                    await _lost.CancelAsync();
-                }
+                await Task.Delay(pause, _time, _loop.Token);
             }
         }
         catch (OperationCanceledException) when (_loop.IsStopping)
@@ -110,22 +113,23 @@ internal sealed class ConsulLease : IAsyncDisposable
     private async Task<bool> TryRenewAsync()
     {
         var sent = _time.GetTimestamp();
-        using var limit = new CancellationTokenSource(_ttl / 3, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _loop.Token);
+        using var limit = new CancellationTokenSource(RenewEvery, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _loop.Token, _lost.Token);
         try
         {
             if (!await _consul.Session.RenewAsync(Id, either.Token))
             {
+                await _lost.CancelAsync();
                 return false;
             }
 
-            _lastSent = sent;
+            Extend(sent);
             return true;
         }
         catch (Exception e) when (e is ConsulException || (e is OperationCanceledException && !_loop.IsStopping))
         {
-            // The renewal failed, but the session may still be alive. The renewal is retried until the TTL is over.
-            return true;
+            // The session may still be alive.
+            return false;
         }
     }
 }

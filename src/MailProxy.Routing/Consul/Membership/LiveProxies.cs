@@ -16,6 +16,8 @@ internal static class LiveProxies
         }
     }
 
+    public static byte[] Write(ProxyDocument document) => JsonSerializer.SerializeToUtf8Bytes(document, RoutingJson.Default.ProxyDocument);
+
     /// <summary>
     /// Returns a message that says why the running proxies refuse a slot table, or null if they accept it. A proxy's key counts only if a Consul session holds
     /// it. Other keys belong to stopped proxies.

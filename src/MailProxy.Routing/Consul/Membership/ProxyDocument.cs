@@ -28,11 +28,14 @@ internal sealed record ProxyDocument
     /// <summary>True for a node without listeners for users, such as an operations node. Otherwise null.</summary>
     public bool? ServesNobody { get; init; }
 
-    /// <summary>In <c>.known/NODE</c>: true if an operator has said that the proxy is switched off. Otherwise null.</summary>
+    /// <summary>The setting <c>Node:Group</c>, or null.</summary>
+    public string? Group { get; init; }
+
+    /// <summary>In <c>.known/NODE</c>: true if nothing waits for the proxy. Otherwise null.</summary>
     public bool? IsForgotten { get; init; }
 
     /// <summary>
-    /// In <c>.known/NODE</c>: when the proxy has stopped in order, or null. It comes with <see cref="IsForgotten"/>, so that no release waits for the proxy.
+    /// In <c>.known/NODE</c>: when the proxy has stopped in order, or null. It comes with <see cref="IsForgotten"/>.
     /// </summary>
     public DateTimeOffset? Stopped { get; init; }
 

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging.Abstractions;
+
 namespace MailProxy.Routing.Consul.Membership;
 
 /// <summary>
@@ -6,7 +8,8 @@ namespace MailProxy.Routing.Consul.Membership;
 /// Consul deletes it if the proxy dies.
 /// </summary>
 internal sealed class ProxyMembership(
-    IConsulClient consul, ConsulKeys keys, MoveParticipation options, Func<AppliedRoutes> applied, TimeProvider time, ILogger logger) : IAsyncDisposable
+    IConsulClient consul, ConsulKeys keys, MoveParticipation options, Func<AppliedRoutes> applied, WatchOptions watch, TimeProvider time, ILogger logger)
+    : IAsyncDisposable
 {
     /// <summary>The TTL of the session. If the proxy dies, Consul ends its session within twice this time.</summary>
     internal static readonly TimeSpan Ttl = TimeSpan.FromSeconds(15);
@@ -17,9 +20,6 @@ internal sealed class ProxyMembership(
     // proxies with the same name would end each other's sessions nonstop.
     private static readonly TimeSpan EvictPause = TimeSpan.FromMilliseconds(100);
 
-    // After this time, the proxy writes its key again even without a change, because somebody may have deleted the key.
-    private static readonly TimeSpan RewriteEvery = TimeSpan.FromMinutes(1);
-
     // When the proxy begins to use new routes, it reports their version to Consul within this time. A command that changes the routes of many users waits for
     // this report from every proxy.
     private static readonly TimeSpan TellPause = TimeSpan.FromSeconds(1);
@@ -28,18 +28,21 @@ internal sealed class ProxyMembership(
     private readonly BackgroundLoop _loop = new();
     private readonly TaskCompletionSource _listed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly DateTimeOffset _started = time.GetUtcNow();
-    private string? _session;
+    private volatile string? _session;
     private string? _problem;
     private AppliedRoutes? _told;
     private ReachReport? _toldReach;
-    private (string? Session, bool HasOwnUsers) _toldCopy;
-    private long _written;
     private bool _toldServes;
-    private (string? Session, bool Serves, long At) _toldKnown;
-    private bool _mayBeKnown;
+    private volatile bool _isKeyLost;
+    private volatile bool _isRefused;
 
-    /// <summary>Completes when the proxy is listed in Consul. Also completes if Consul refuses that, because the token lacks the permission.</summary>
+    /// <summary>Completes when the proxy is listed in Consul.</summary>
     public Task ListedAsync => _listed.Task;
+
+    /// <summary>
+    /// True if Consul would give this proxy routes, but has never listed it. Moves then go on without it, so it must not serve, even with saved routes.
+    /// </summary>
+    public bool IsRefused => _isRefused;
 
     /// <summary>For /readyz: the reason why the proxy cannot be listed in Consul. Null if the proxy is listed.</summary>
     public string? Problem => Volatile.Read(ref _problem);
@@ -47,7 +50,10 @@ internal sealed class ProxyMembership(
     /// <summary>Supplies a part of the proxy's key. Set this before <see cref="Start"/>.</summary>
     public StoreReach? Reach { get; set; }
 
-    public void Start() => _loop.Run(RunAsync);
+    private LastingKeys Lasting => field ??= new(consul, keys, options, _started, time);
+
+    public void Start() => _loop.Run(() => Task.WhenAll(
+        RunAsync(), WatchAsync(keys.Proxy(options.NodeId), pair => pair?.Session == _session), WatchAsync(Lasting.KnownKey, Lasting.IsOwn)));
 
     public async ValueTask DisposeAsync()
     {
@@ -84,6 +90,16 @@ internal sealed class ProxyMembership(
         }
     }
 
+    private async Task WatchAsync(string key, Func<KvPair?, bool> isOwn)
+    {
+        await ListedAsync.WaitAsync(_loop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!_loop.IsStopping)
+        {
+            var source = new OwnKey(consul, key, pair => _isKeyLost = _isKeyLost || !isOwn(pair));
+            await new BlockingWatch<KvPair?>(source, watch, time, Random.Shared, NullLogger.Instance).RunAsync(_loop.Token);
+        }
+    }
+
     private async Task PauseAsync(TimeSpan pause)
     {
         var began = time.GetTimestamp();
@@ -92,9 +108,10 @@ internal sealed class ProxyMembership(
             var left = pause - time.GetElapsedTime(began);
             await Task.Delay(left < TimeSpan.Zero ? TimeSpan.Zero : left < TellPause ? left : TellPause, time, _loop.Token);
         }
-        while (time.GetElapsedTime(began) < pause
-            && (Problem is not null || (_told, _toldReach, _toldServes) == (applied(), Reach?.Report, options.ServesUsers())));
+        while (time.GetElapsedTime(began) < pause && (Problem is not null || IsTold()));
     }
+
+    private bool IsTold() => !_isKeyLost && (_told, _toldReach, _toldServes) == (applied(), Reach?.Report, options.ServesUsers());
 
     // Renews the session, or writes the proxy's key. Returns the time to wait before the next call.
     private async Task<TimeSpan> TurnAsync()
@@ -107,40 +124,46 @@ internal sealed class ProxyMembership(
                 _session = null;
             }
 
-            var (routes, reach, serves) = (applied(), Reach?.Report, options.ServesUsers());
-            var isTold = (_told, _toldReach, _toldServes) == (routes, reach, serves);
-            if (_session is not null && isTold && Problem is null && time.GetElapsedTime(_written) < RewriteEvery)
+            if (_session is not null && Problem is null && IsTold())
             {
                 return Ttl / 3;
             }
 
+            if (_session is null || _isKeyLost)
+            {
+                _isKeyLost = false;
+                _told = null;
+                Lasting.Doubt();
+            }
+
+            var (routes, reach, serves) = (applied(), Reach?.Report, options.ServesUsers());
             _session ??= await consul.Session.CreateAsync(ConsulLease.Definition($"mailproxy proxy {options.NodeId}", "delete", Ttl), _loop.Token);
-            var value = JsonSerializer.SerializeToUtf8Bytes(
-                new ProxyDocument
-                {
-                    Version = options.Version,
-                    Started = _started,
-                    Applied = routes.Pins,
-                    Slots = routes.Slots,
-                    SlotCount = routes.SlotCount,
-                    Reach = reach,
-                    ServesNobody = serves ? null : true,
-                    Admin = options.Admin
-                }, RoutingJson.Default.ProxyDocument);
+            var value = LiveProxies.Write(new()
+            {
+                Version = options.Version,
+                Started = _started,
+                Applied = routes.Pins,
+                Slots = routes.Slots,
+                SlotCount = routes.SlotCount,
+                Reach = reach,
+                ServesNobody = serves ? null : true,
+                Admin = options.Admin,
+                Group = options.Group,
+            });
             if (!await consul.Kv.AcquireAsync(keys.Proxy(options.NodeId), value, _session, _loop.Token))
             {
                 return await EvictAsync();
             }
 
-            await TellCopyAsync();
-            await JoinRosterAsync(serves);
-            (_told, _toldReach, _toldServes, _written) = (routes, reach, serves, time.GetTimestamp());
+            await Lasting.WriteAsync(serves, _loop.Token);
+            (_told, _toldReach, _toldServes, _isRefused) = (routes, reach, serves, false);
             Volatile.Write(ref _problem, null);
             _listed.TrySetResult();
             return Ttl / 3;
         }
         catch (ConsulException e)
         {
+            _isRefused = _isRefused || (e.Fault is ConsulFault.Denied or ConsulFault.Permanent && !ListedAsync.IsCompleted && await MayReadAsync());
             return Failed(e);
         }
         catch (OutOfMemoryException)
@@ -150,46 +173,25 @@ internal sealed class ProxyMembership(
         }
     }
 
-    // This key outlasts the session, so that commands still know a proxy that has lost Consul (see Roster).
-    private async Task JoinRosterAsync(bool serves)
+    // A Consul that does not know the token at all, as after the loss of its data, counts as one that is down.
+    private async Task<bool> MayReadAsync()
     {
-        if (_toldKnown.Session == _session && _toldKnown.Serves == serves && time.GetElapsedTime(_toldKnown.At) < RewriteEvery)
+        try
         {
-            return;
+            await consul.Kv.GetAsync(keys.Slots, default, _loop.Token);
+            return true;
         }
-
-        var document = new ProxyDocument { Version = options.Version, Started = _started, Admin = options.Admin, ServesNobody = serves ? null : true };
-        _mayBeKnown = true;
-        await consul.Kv.PutAsync(
-            keys.Known + options.NodeId, JsonSerializer.SerializeToUtf8Bytes(document, RoutingJson.Default.ProxyDocument), _loop.Token);
-        _toldKnown = (_session, serves, time.GetTimestamp());
+        catch (ConsulException)
+        {
+            return false;
+        }
     }
 
     private async Task LeaveRosterAsync(CancellationToken limit)
     {
-        if (!_mayBeKnown)
-        {
-            return;
-        }
-
         try
         {
-            var departure = options.Departure();
-            if (departure == ProxyDeparture.ForGood)
-            {
-                await consul.Kv.DeleteAsync(keys.Known + options.NodeId, limit);
-                return;
-            }
-
-            var mark = new ProxyDocument
-            {
-                Version = options.Version,
-                Started = _started,
-                IsForgotten = true,
-                Stopped = time.GetUtcNow(),
-                HasFailedToStart = departure == ProxyDeparture.FailedToStart ? true : null,
-            };
-            await consul.Kv.PutAsync(keys.Known + options.NodeId, JsonSerializer.SerializeToUtf8Bytes(mark, RoutingJson.Default.ProxyDocument), limit);
+            await Lasting.LeaveAsync(limit);
         }
         catch (Exception e) when (e is ConsulException or OperationCanceledException)
         {
@@ -197,28 +199,6 @@ internal sealed class ProxyMembership(
                 "Consul has not heard that this proxy stops ({Problem}). If it does not start again, run: mailproxy proxies forget {Node}", e.Message,
                 options.NodeId);
         }
-    }
-
-    // While this key exists and the proxy does not answer, no pin is removed: the proxy could return with homes from before a move.
-    // It is written again for each session, because Consul may have lost it with the old one.
-    private async Task TellCopyAsync()
-    {
-        if (options.HasOwnUsers?.Invoke() is not { } hasOwnUsers || _toldCopy == (_session, hasOwnUsers))
-        {
-            return;
-        }
-
-        var key = keys.Copies + options.NodeId;
-        if (hasOwnUsers)
-        {
-            await consul.Kv.PutAsync(key, Encoding.UTF8.GetBytes(options.Version), _loop.Token);
-        }
-        else
-        {
-            await consul.Kv.DeleteAsync(key, _loop.Token);
-        }
-
-        _toldCopy = (_session, hasOwnUsers);
     }
 
     // Ends the other Consul session that has locked this proxy's key. Node names are unique, so that session belongs to an earlier process of this proxy, which
@@ -243,18 +223,29 @@ internal sealed class ProxyMembership(
             // Consul has several different errors for a lost session. So after any permanent error, the proxy creates a new session.
             _session = null;
         }
-        else if (e.Fault is ConsulFault.Denied or ConsulFault.Permanent)
-        {
-            _listed.TrySetResult();
-        }
 
         var text = $"moves: this node cannot keep {keys.Proxy(options.NodeId)}: {e.Message}";
         if (Interlocked.Exchange(ref _problem, text) != text)
         {
-            logger.LogWarning("This node cannot keep {Key}, so no user can be moved until it can: {Problem}", keys.Proxy(options.NodeId), e.Message);
+            var effect = ListedAsync.IsCompleted ? "no user can be moved" : "it does not load the routes";
+            logger.LogWarning("This node cannot keep {Key}, so {Effect} until it can: {Problem}", keys.Proxy(options.NodeId), effect, e.Message);
         }
 
         return RetryPause;
+    }
+
+    private sealed class OwnKey(IConsulClient consul, string key, Action<KvPair?> take) : IWatchSource<KvPair?>
+    {
+        public string Name => key;
+
+        public Task<ConsulAnswer<KvPair?>> ReadAsync(ConsulQuery query, CancellationToken cancellationToken) =>
+            consul.Kv.GetAsync(key, query, cancellationToken);
+
+        public ValueTask<WatchVerdict> TakeAsync(ConsulAnswer<KvPair?> answer, CancellationToken cancellationToken)
+        {
+            take(answer.Value);
+            return new(WatchVerdict.Believed);
+        }
     }
 }
 

@@ -1,3 +1,5 @@
+using MailProxy.Routing.Consul.Registration;
+
 namespace MailProxy.Routing.Consul.Membership;
 
 /// <summary>
@@ -15,30 +17,44 @@ public sealed class ProxyRoster
     public async Task<IReadOnlyList<ProxyListing>> ListAsync(CancellationToken stop) =>
         [.. (await Roster.ReadAsync(_consul, _keys, stop)).Entries.Select(ListingOf)];
 
-    /// <summary>Returns the proxies that Consul has as a service. The value is true if the proxy's checks pass.</summary>
-    public async Task<IReadOnlyDictionary<string, bool>> RegisteredAsync(CancellationToken stop) =>
-        (await Roster.ReadAsync(_consul, _keys, stop)).Registered;
+    /// <summary>Returns the names that Consul has in the service for load balancers. A proxy registers when its ports are open.</summary>
+    public async Task<IReadOnlyList<string>> RegisteredAsync(CancellationToken stop) =>
+        [.. (await _consul.Health.ServiceAsync(ProxyRegistration.ServiceName, default, stop)).Value.Select(instance => instance.Service.Id)];
 
     public async Task<IReadOnlyList<StoppedProxy>> StoppedAsync(CancellationToken stop) => (await Roster.ReadAsync(_consul, _keys, stop)).Stopped;
 
-    /// <summary>Takes a proxy off the list, until it starts again.</summary>
-    public async Task ForgetAsync(string node, CancellationToken stop)
+    /// <summary>Returns each name that runs, or of which a key is left, in their order.</summary>
+    public async Task<IReadOnlyList<KnownProxy>> KnownAsync(CancellationToken stop)
     {
-        var roster = await Roster.ReadAsync(_consul, _keys, stop);
+        var members = (await _consul.Kv.ListAsync(_keys.Members, new ConsulQuery(Consistent: true), stop)).Value;
+        var proxies = (await _consul.Kv.ListAsync(_keys.Proxies, new ConsulQuery(Consistent: true), stop)).Value;
+        var entries = new Roster(_keys, proxies, members).Entries.ToDictionary(entry => entry.Node, StringComparer.Ordinal);
+        var lasting = (
+            from folder in new[] { _keys.Members, _keys.Known, _keys.Copies }
+            from pair in members.Concat(proxies)
+            where pair.Key.Length > folder.Length && pair.Key.StartsWith(folder, StringComparison.Ordinal)
+            select (Node: pair.Key[folder.Length..], Pair: pair)).ToLookup(key => key.Node, key => key.Pair, StringComparer.Ordinal);
+        return [.. entries.Keys.Union(lasting.Select(keys => keys.Key)).Order(StringComparer.Ordinal).Select(Describe)];
 
-        // Only its own agent can remove a service for good, so a mark says that the service no longer counts.
-        if (roster.Registered.ContainsKey(node))
+        KnownProxy Describe(string node) => new(node, entries.TryGetValue(node, out var entry) ? ListingOf(entry) : null)
         {
-            var mark = new ProxyDocument { IsForgotten = true };
-            await _consul.Kv.PutAsync(
-                _keys.Known + node, JsonSerializer.SerializeToUtf8Bytes(mark, RoutingJson.Default.ProxyDocument), stop);
+            Keys = [.. lasting[node]],
+            HasCopy = lasting[node].Any(pair => pair.Key == _keys.Copies + node),
+            Group = entry?.Document?.Group,
+        };
+    }
+
+    /// <summary>Deletes all lasting keys of a proxy, until it starts again. Returns false, and deletes none, if one has changed since.</summary>
+    public async Task<bool> TryForgetAsync(KnownProxy proxy, CancellationToken stop)
+    {
+        List<TxnKvOperation> steps = [.. proxy.Keys.Select(pair => new TxnKvOperation { Verb = "delete-cas", Key = pair.Key, Index = pair.ModifyIndex })];
+        var errors = (await _consul.Txn.ApplyAsync(steps, stop)).Errors ?? [];
+        if (errors.FirstOrDefault(error => ConsulFaults.IsDenied(error.What)) is { } refusal)
+        {
+            throw new ConsulException(ConsulFault.Denied, $"the keys of {proxy.Node} cannot be deleted: {PrintableText.Of(refusal.What)}");
         }
 
-        var needless = roster.Forgotten.Except(roster.Stopped.Select(proxy => proxy.Node)).Union([node]);
-        foreach (var name in needless.Where(name => !roster.Registered.ContainsKey(name)))
-        {
-            await _consul.Kv.DeleteAsync(_keys.Known + name, stop);
-        }
+        return errors.Count == 0;
     }
 
     private static ProxyListing ListingOf(RosterEntry entry)
@@ -51,4 +67,17 @@ public sealed class ProxyRoster
             ServesNobody = !entry.ServesUsers,
         };
     }
+}
+
+/// <summary>What Consul has under a proxy's name.</summary>
+/// <param name="Listing">Null if the proxy has stopped in order.</param>
+public sealed record KnownProxy(string Node, ProxyListing? Listing)
+{
+    /// <summary>True if it reads the users from a copy on its own machine, so that pins wait for it.</summary>
+    public bool HasCopy { get; init; }
+
+    /// <summary>Its setting <c>Node:Group</c>. Null if it has none, or has stopped in order.</summary>
+    public string? Group { get; init; }
+
+    internal IReadOnlyList<KvPair> Keys { get; init; } = [];
 }

@@ -1,4 +1,3 @@
-using MailProxy.Routing.Consul.Registration;
 using MailProxy.Routing.Failover.Coordination;
 using MailProxy.Routing.Failover.Places;
 
@@ -7,13 +6,13 @@ namespace MailProxy.Routing.Consul.Membership;
 /// <summary>
 /// Says which proxies may still serve users, for moves, failovers, locks and <c>status</c>. A proxy that has lost Consul goes on
 /// serving, so silence is no consent: it counts until it has stopped in order, or until an operator forgets it.
+/// Only the cluster's own keys count. A check of the service <c>mail-proxy</c> tests an address, which another proxy may have by now.
 /// </summary>
 internal sealed class Roster
 {
     /// <param name="proxies">The keys below <c>mailproxy/proxies/</c>.</param>
-    /// <param name="services">The instances of the proxies' service.</param>
     /// <param name="members">The keys below <c>mailproxy/members/</c>.</param>
-    public Roster(ConsulKeys keys, IReadOnlyList<KvPair> proxies, IReadOnlyList<ServiceHealth> services, IReadOnlyList<KvPair> members)
+    public Roster(ConsulKeys keys, IReadOnlyList<KvPair> proxies, IReadOnlyList<KvPair> members)
     {
         var reports = RunningIn(keys, proxies);
         var known = proxies.Where(pair => pair.Key.Length > keys.Known.Length && pair.Key.StartsWith(keys.Known, StringComparison.Ordinal))
@@ -21,14 +20,8 @@ internal sealed class Roster
         var memberKeys = members.ToDictionary(pair => pair.Key[keys.Members.Length..], MemberDocument.Read, StringComparer.Ordinal);
         Running = reports.Keys.ToHashSet(StringComparer.Ordinal);
         Voters = VotersOf(reports);
-        Forgotten = known.Where(one => one.Value?.IsForgotten == true).Select(one => one.Key).ToHashSet(StringComparer.Ordinal);
-        Registered = services.GroupBy(instance => instance.Service.Id).ToDictionary(
-            same => same.Key, same => same.Any(instance => instance.Checks.All(check => check.Status != HealthStatus.Critical)));
-
-        // Proxies up to commit e2ebe377 write no lasting key, but Consul's check shows that they serve.
-        var passing = Registered.Where(service => service.Value).Select(service => service.Key);
-        var switchedOff = Forgotten.Where(node => known[node]!.Stopped is null);
-        var nodes = known.Keys.Except(Forgotten).Union(passing.Except(switchedOff)).Union(Running).Union(memberKeys.Keys);
+        var present = known.Where(one => one.Value?.IsForgotten != true).Select(one => one.Key);
+        var nodes = present.Union(Running).Union(memberKeys.Keys);
         Entries =
         [
             .. nodes.Order(StringComparer.Ordinal).Select(node => new RosterEntry(
@@ -67,12 +60,6 @@ internal sealed class Roster
         }
     }
 
-    /// <summary>The proxies that Consul has as a service. The value is true if the checks pass.</summary>
-    public IReadOnlyDictionary<string, bool> Registered { get; }
-
-    /// <summary>The proxies whose service no longer counts.</summary>
-    public IReadOnlySet<string> Forgotten { get; }
-
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public static async Task<Roster> ReadAsync(IConsulClient consul, ConsulKeys keys, CancellationToken stop) =>
         await ReadAsync(consul, keys, (await consul.Kv.ListAsync(keys.Members, new ConsulQuery(Consistent: true), stop)).Value, stop);
@@ -81,8 +68,7 @@ internal sealed class Roster
     public static async Task<Roster> ReadAsync(IConsulClient consul, ConsulKeys keys, IReadOnlyList<KvPair> members, CancellationToken stop)
     {
         var proxies = await consul.Kv.ListAsync(keys.Proxies, default, stop);
-        var services = await consul.Health.ServiceAsync(ProxyRegistration.ServiceName, default, stop);
-        return new(keys, proxies.Value, services.Value, members);
+        return new(keys, proxies.Value, members);
     }
 
     /// <summary>Returns the reports of the running nodes. A key without a session came from a backup, or was written by hand.</summary>
@@ -117,6 +103,9 @@ internal sealed class Roster
 internal sealed record RosterEntry(string Node, bool IsRunning, ProxyDocument? Document, MemberDocument? Member)
 {
     public bool ServesUsers => Document?.ServesNobody != true;
+
+    /// <summary>True for a silent proxy that a scheduler has started, so that <c>proxies prune</c> may soon forget it.</summary>
+    public bool AwaitsScheduler => !IsRunning && ServesUsers && Document?.Group is not null;
 
     public long EpochOf(string store) => Member?.Epochs?.GetValueOrDefault(store) ?? 0;
 }

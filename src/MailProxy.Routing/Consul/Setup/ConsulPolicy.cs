@@ -9,6 +9,8 @@ public sealed record ConsulPolicy(string Name, IReadOnlyList<ConsulRule> Rules)
     private const string Read = "read";
     private const string Write = "write";
 
+    private static readonly ConsulRule[] WithAgents = [new("session_prefix", "", Write), new("service_prefix", "", Read), new("node_prefix", "", Read)];
+
     /// <summary>The rules in Consul's language.</summary>
     public string Text => string.Concat(Rules.Select(rule => $"{rule}\n"));
 
@@ -17,10 +19,9 @@ public sealed record ConsulPolicy(string Name, IReadOnlyList<ConsulRule> Rules)
         .. Folders(consul, Read, ""),
         .. Folders(consul, Write, "proxies/", "moves/", "places/", "members/"),
         ForAcme(consul),
-        new("session_prefix", "", Write),
-        new("service_prefix", "", Read),
-        new("node_prefix", "", Read),
-        new("service", Registration.ProxyRegistration.ServiceName, Write),
+        .. consul.SessionNode.Length == 0
+            ? [.. WithAgents, new("service", Registration.ProxyRegistration.ServiceName, Write)]
+            : WithoutAgents(consul, new("service", consul.StoreServiceName, Read), new("node_prefix", ServerPrefix, Read)),
     ]);
 
     public static ConsulPolicy OfStore(ConsulOptions consul) => new("mailproxy-store",
@@ -39,9 +40,7 @@ public sealed record ConsulPolicy(string Name, IReadOnlyList<ConsulRule> Rules)
         .. Folders(consul, Write, "proxies/.copies/", "proxies/.known/", "jobs/", "room/", "locks/"),
         new("key", new ConsulKeys(consul.Prefix).Slots, Write),
         new("key", new ConsulKeys(consul.Prefix).Unpinned, Write),
-        new("session_prefix", "", Write),
-        new("service_prefix", "", Read),
-        new("node_prefix", "", Read),
+        .. consul.SessionNode.Length == 0 ? WithAgents : WithoutAgents(consul),
         new("service", consul.StoreServiceName, Write),
         new("node_prefix", ServerPrefix, Write),
     ]);
@@ -53,6 +52,9 @@ public sealed record ConsulPolicy(string Name, IReadOnlyList<ConsulRule> Rules)
 
     public static ConsulRule ForPair(ConsulOptions consul, string store) =>
         new("key", new ConsulKeys(consul.Prefix).Pair(store), Write);
+
+    private static ConsulRule[] WithoutAgents(ConsulOptions consul, params ConsulRule[] more) =>
+        [new("node", consul.SessionNode, Write), new("session", consul.SessionNode, Write), .. more];
 
     private static IEnumerable<ConsulRule> Folders(ConsulOptions consul, string access, params string[] folders) =>
         folders.Select(folder => new ConsulRule("key_prefix", $"{consul.Prefix}/{folder}", access));

@@ -29,6 +29,9 @@ internal sealed class RoutingSnapshotWriter(
 
     public RouteLoss? Loss { private get; init; }
 
+    /// <inheritdoc cref="Membership.ProxyMembership.IsRefused"/>
+    public Func<bool> IsProxyRefused { get; init; } = () => false;
+
     /// <summary>Lists the problems with saving or using the file, for /readyz.</summary>
     public IEnumerable<RoutingProblem> Problems
     {
@@ -203,6 +206,10 @@ internal sealed class RoutingSnapshotWriter(
         catch (TimeoutException) when (router.IsSuspended)
         {
             logger.LogWarning("The saved routes in {File} are not used: {Problem}", _file.Path, "Consul has others, which this proxy could not load");
+        }
+        catch (TimeoutException) when (IsProxyRefused())
+        {
+            logger.LogWarning("The saved routes in {File} are not used: {Problem}", _file.Path, "Consul answers, but refuses to list this proxy");
         }
         catch (TimeoutException)
         {

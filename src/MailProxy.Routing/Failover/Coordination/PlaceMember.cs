@@ -97,7 +97,13 @@ internal sealed class PlaceMember(IConsulClient consul, ConsulKeys keys, string 
     /// <summary>Deletes this proxy's key, so that users can change servers without the proxy's confirmation.</summary>
     public async Task LeaveAsync(CancellationToken cancellationToken)
     {
-        await consul.Kv.DeleteAsync(keys.Member(node), cancellationToken);
+        // A successor of the same name may have written the key since.
+        var pair = (await consul.Kv.GetAsync(keys.Member(node), new ConsulQuery(Consistent: true), cancellationToken)).Value;
+        if (pair is not null && !(MemberDocument.Read(pair).Since > _since))
+        {
+            await consul.Kv.DeleteCasAsync(pair.Key, pair.ModifyIndex, cancellationToken);
+        }
+
         Volatile.Write(ref _index, 0);
     }
 

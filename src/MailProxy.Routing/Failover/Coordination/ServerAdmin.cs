@@ -152,27 +152,6 @@ public sealed class ServerAdmin
         return members.ToDictionary(entry => entry.Node, entry => entry.IsRunning, StringComparer.Ordinal);
     }
 
-    /// <summary>Lists the proxies with their own copy of the users, for which pins wait. The value is true if the proxy is running.</summary>
-    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
-    public async Task<IReadOnlyDictionary<string, bool>> CopiesAsync(CancellationToken cancellationToken)
-    {
-        var pairs = (await _consul.Kv.ListAsync(_keys.Proxies, default, cancellationToken)).Value;
-        var running = Roster.RunningIn(_keys, pairs);
-        return pairs.Where(pair => pair.Key.StartsWith(_keys.Copies, StringComparison.Ordinal)).Select(pair => pair.Key[_keys.Copies.Length..])
-            .ToDictionary(node => node, running.ContainsKey, StringComparer.Ordinal);
-    }
-
-    /// <summary>Lets pins be removed without this proxy's answer, until it runs again.</summary>
-    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
-    public Task ForgetCopyAsync(string node, CancellationToken cancellationToken) => _consul.Kv.DeleteAsync(_keys.Copies + node, cancellationToken);
-
-    /// <summary>
-    /// Removes a proxy from the list of those that must confirm before users change servers. Call this only after the proxy has been switched off and its
-    /// connections to the servers have ended.
-    /// </summary>
-    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
-    public Task ForgetAsync(string node, CancellationToken cancellationToken) => _consul.Kv.DeleteAsync(_keys.Member(node), cancellationToken);
-
     private static PlaceServer WithoutRest(PlaceServer server) =>
         server.Rest is { Minutes: > 0 } ? server with { Rest = new ServerRest(server.Since, 0) } : server;
 

@@ -35,8 +35,14 @@ internal static class AdminTokenFile
                 throw new CertificateFileException($"'{path}' is too long for a token.");
             }
 
-            var text = SecretFile.Text(path);
-            return AdminToken.Problem(text) is { } problem ? throw new CertificateFileException($"'{path}': {problem}.") : AdminToken.Of(text);
+            var lines = SecretFile.Lines(path).ConvertAll(line => line.Trim());
+            var problem = lines.Count > 2 ? "it has more than two lines" : lines.DefaultIfEmpty("").Select(AdminToken.Problem).FirstOrDefault(one => one is not null);
+            if (problem is not null)
+            {
+                throw new CertificateFileException($"'{path}': {problem}.");
+            }
+
+            return AdminToken.Of(lines[0], lines is [_, var second] ? AdminToken.Of(second) : null);
         }
         catch (Exception exception) when (exception is UnauthorizedAccessException or IOException and not CertificateFileException)
         {

@@ -4,14 +4,17 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace MailProxy.Hosting.Api;
 
+/// <summary>Runs a command with its standard output and error, and returns the exit code.</summary>
+/// <param name="send">Sends another event, by its name and its JSON.</param>
+internal delegate Task<int> EventSource(TextWriter output, TextWriter errors, Action<string, string> send);
+
 /// <summary>Sends what a command prints as server-sent events, while the command runs. The last event has the exit code.</summary>
 internal static class EventStream
 {
     public const string ContentType = "text/event-stream";
 
     /// <param name="isJson">True if each line of the output is a JSON object, which is then not quoted as a JSON string.</param>
-    /// <param name="run">Runs the command with its standard output and error, and returns the exit code.</param>
-    public static async Task SendAsync(HttpContext context, bool isJson, Func<TextWriter, TextWriter, Task<int>> run)
+    public static async Task SendAsync(HttpContext context, bool isJson, EventSource run)
     {
         context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
         context.Response.ContentType = ContentType;
@@ -23,7 +26,8 @@ internal static class EventStream
         var running = RunAsync(run, events.Writer);
         await foreach (var (name, text) in events.Reader.ReadAllAsync())
         {
-            var data = name == AdminCommandEvents.Exit ? text : isJson && name == AdminCommandEvents.Out ? text.TrimEnd() : JsonSerializer.Serialize(text);
+            var isText = name == AdminCommandEvents.Error || (name == AdminCommandEvents.Out && !isJson);
+            var data = isText ? JsonSerializer.Serialize(text) : text.TrimEnd();
             if (!context.RequestAborted.IsCancellationRequested)
             {
                 await context.Response.WriteAsync($"event: {name}\ndata: {data}\n\n", CancellationToken.None);
@@ -33,14 +37,14 @@ internal static class EventStream
         await running;
     }
 
-    private static async Task RunAsync(Func<TextWriter, TextWriter, Task<int>> run, ChannelWriter<(string, string)> events)
+    private static async Task RunAsync(EventSource run, ChannelWriter<(string, string)> events)
     {
         var exit = 1;
         await using var output = new EventWriter(text => events.TryWrite((AdminCommandEvents.Out, text)));
         await using var errors = new EventWriter(text => events.TryWrite((AdminCommandEvents.Error, text)));
         try
         {
-            exit = await run(output, errors);
+            exit = await run(output, errors, (name, json) => events.TryWrite((name, json)));
         }
         finally
         {

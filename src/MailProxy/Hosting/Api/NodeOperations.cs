@@ -125,10 +125,27 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
             Notes = caller.Notes,
             Remarks = caller.Remarks,
             ReadPassword = _ => caller.Input.Length == 0 ? null : Encoding.UTF8.GetBytes(caller.Input.Split('\r', '\n')[0]),
+            Client = caller.SendEvent is { } send ? new(job => TellJobAsync(job, cluster, send, ending), () => send(AdminCommandEvents.Handover, "{}")) : null,
             Stop = either.Token,
         };
         return operation.IsJob && !request.OnlyLooks
             ? await JobRunner.BeginAsync(operation, request, call with { Stop = ending }, time, hangUp) : await operation.RunAsync(call, request);
+    }
+
+    // The client sends its token to these nodes, and a proxy can write any address into Consul. So with separate rights, only an operations node's
+    // certificate will do.
+    private async Task TellJobAsync(string job, ClusterView cluster, Action<string, string> send, CancellationToken stop)
+    {
+        var admin = running().Admin;
+        var isSeparate = admin.TrustedOperators.Count > 0;
+        List<string?> names = isSeparate ? [.. admin.TrustedOperators] : [admin.PeerName.Length > 0 ? admin.PeerName : null];
+        var nodes =
+            from proxy in await cluster.Proxies.ListAsync(stop)
+            where proxy.Admin is not null && proxy.Node != cluster.Settings.Own.Node && (proxy.ServesNobody || !isSeparate)
+            orderby proxy.ServesNobody descending
+            from name in names
+            select new RemoteNode(proxy.Admin!, name);
+        send(AdminCommandEvents.Job, new RemoteJob(job, [.. nodes]).ToJson());
     }
 
     private ClusterView Open(TextWriter notes) =>
@@ -147,6 +164,9 @@ internal sealed record ApiCaller(string Name, IPAddress? Address, Action<Answer>
     public TimeZoneInfo Zone { get; init; } = TimeZoneInfo.Local;
 
     public TextWriter? Remarks { get; init; }
+
+    /// <summary>Sends an event by its name and its JSON. Null unless the client follows its job to other nodes.</summary>
+    public Action<string, string>? SendEvent { get; init; }
 
     /// <summary>The line with the password for <c>user test</c>.</summary>
     public string Input { get; init; } = "";

@@ -1,4 +1,6 @@
 using MailProxy.Operations.Audit;
+using MailProxy.Operations.Jobs;
+using MailProxy.Operations.Locks;
 using MailProxy.Operations.Mail;
 using MailProxy.Operations.Moving;
 using MailProxy.Operations.SingleProxy;
@@ -67,6 +69,7 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
     {
         routes.MapOpenApi($"{Root}/openapi.json");
         routes.MapPost($"{Root}/commands", RunCommandAsync);
+        routes.MapPost($"{Root}/commands/{{job}}", RunCommandAsync);
         foreach (var operation in OperationTable.All)
         {
             foreach (var route in operation.Routes)
@@ -79,11 +82,14 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
     private static string SignInsFileOf(ProxyConfig config, string file) =>
         Path.Join(Path.GetDirectoryName(ClusterConfiguration.AuditFileOf(config, file)), $"sign-ins-{Uri.EscapeDataString(config.Node.Name)}");
 
-    private static Task RefuseAsync(HttpContext context, int status, string detail, int? exitCode = null)
+    private static Task RefuseAsync(HttpContext context, int status, string detail, int? exitCode = null, string? result = null)
     {
         context.Response.StatusCode = status;
-        return context.Response.WriteAsJsonAsync(
-            new AdminProblem(status, ReasonPhrases.GetReasonPhrase(status), detail, exitCode), (JsonSerializerOptions?)null, AdminProblem.ContentType);
+        var problem = new AdminProblem(status, ReasonPhrases.GetReasonPhrase(status), detail, exitCode)
+        {
+            Result = result is null ? null : JsonElement.Parse(result),
+        };
+        return context.Response.WriteAsJsonAsync(problem, (JsonSerializerOptions?)null, AdminProblem.ContentType);
     }
 
     // Only "mailproxy --api" sends the operator's name.
@@ -119,12 +125,14 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
         if (parsed.Action != found.Action)
         {
             // The client has asked for the command's help.
-            await EventStream.SendAsync(context, isJson: false, (output, errors) => parsed.InvokeAsync(
+            await EventStream.SendAsync(context, isJson: false, (output, errors, _) => parsed.InvokeAsync(
                 new InvocationConfiguration { ProcessTerminationTimeout = null, Output = output, Error = errors }, context.RequestAborted));
             return;
         }
 
-        await StreamAsync(context, found.RequestOf(parsed), command, isJson: false, (output, errors) => found.PrinterFor(parsed, output, errors));
+        // With a job's id, the command only says how that job's reports are printed.
+        var request = context.Request.RouteValues["job"] is string job ? new FollowJobRequest { Job = job, IsAsCommand = true } : found.RequestOf(parsed);
+        await StreamAsync(context, request, command, isJson: false, (output, errors) => found.PrinterFor(parsed, output, errors));
     }
 
     private Task AnswerAsync(HttpContext context, Operation operation, ApiRoute route)
@@ -143,7 +151,7 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
     private Task StreamAsync(HttpContext context, Request request, AdminCommand sent, bool isJson, Func<TextWriter, TextWriter, AnswerPrinter> printerFor) =>
         NodeOperations.Refusal(request, context.Role()) is { } refusal
             ? RefuseAsync(context, StatusCodes.Status403Forbidden, refusal)
-            : EventStream.SendAsync(context, isJson, (output, errors) =>
+            : EventStream.SendAsync(context, isJson, (output, errors, send) =>
             {
                 var printer = printerFor(output, errors);
                 var caller = new ApiCaller(NameOf(context, sent.Operator), context.Connection.RemoteIpAddress, printer.Print, errors)
@@ -152,6 +160,7 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
                     Zone = sent.Zones?.Select(OperatorZone.Find).FirstOrDefault(zone => zone is not null) ?? TimeZoneInfo.Local,
                     Remarks = printer.Remarks,
                     Input = sent.Input ?? "",
+                    SendEvent = sent.FollowsJob ? send : null,
                 };
                 return printer.EndAsync(run(request, caller, context.RequestAborted));
             });
@@ -183,10 +192,21 @@ internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Ta
 
         // An operation that only looks has the exit code 1 if a proxy did not answer. Its JSON is returned anyway, because the JSON reports that problem.
         var told = answer is Ended ? last ?? answer : answer;
-        if (told is MoveAnswer { Value: MoveProblem } || (answer.ExitCode != 0 && operation.IsAudited(request) && operation.Effect != Effect.ShowsMail))
+        if (told is MoveAnswer { Value: MoveProblem failed })
         {
-            var detail = told is MoveAnswer { Value: MoveProblem failed } ? failed.Error : answer.Unreached ?? operation.JsonOf(told) ?? "";
-            await RefuseAsync(context, StatusCodes.Status409Conflict, detail, answer.ExitCode);
+            await RefuseAsync(context, StatusCodes.Status409Conflict, failed.Error, answer.ExitCode);
+            return;
+        }
+
+        if (answer is LockAnswer { IsGood: true, Unanswered.Count: > 0 })
+        {
+            // Consul has the change, and gives it to each proxy that comes back.
+            context.Response.StatusCode = StatusCodes.Status202Accepted;
+        }
+        else if (answer.ExitCode != 0 && operation.IsAudited(request) && operation.Effect != Effect.ShowsMail)
+        {
+            var detail = answer.Unreached ?? string.Join('\n', answer.Warnings(isChange: true).Prepend(told.ToText())).Trim();
+            await RefuseAsync(context, StatusCodes.Status409Conflict, detail, answer.ExitCode, operation.JsonOf(told));
             return;
         }
 

@@ -177,6 +177,6 @@ internal sealed class ConsulSetup(ClusterFile cluster, TimeSpan patience, TextWr
         }
 
         var registered = await admin.Proxies.RegisteredAsync(stop);
-        return cluster.With(MachineRole.Proxy).Select(machine => machine.Name).Except(registered.Keys);
+        return cluster.With(MachineRole.Proxy).Select(machine => machine.Name).Except(registered);
     }
 }

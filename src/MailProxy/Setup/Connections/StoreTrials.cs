@@ -189,8 +189,8 @@ internal sealed class StoreTrials : IDisposable
     private Doveadm DoveadmOf(StoreNode store, StoreCandidate server, int port)
     {
         var address = new UriBuilder(Uri.UriSchemeHttps, server.Address, port).Uri;
-        var password = PasswordFile.Read(_config.Admin.DoveadmPasswordFile);
-        return new(_clients.ForDoveadm(store.Id, address), store.Id, password, new(), TimeProvider.System);
+        var passwords = SecretFile.CurrentPasswords(_config.Admin.DoveadmPasswordFile);
+        return new(_clients.ForDoveadm(store.Id, address), store.Id, passwords, new(), TimeProvider.System);
     }
 
     private void Note(StoreNode store, string service, EndpointHealth endpoint, ProbeProblem? problem) =>

@@ -32,7 +32,14 @@ internal sealed class ServerRegistrar : IDisposable
         _catalog = new(_consul, options.StoreServiceName);
     }
 
-    public async Task AddAsync(NewServer server, bool mayReplace, ProxyConfig config, CancellationToken stop)
+    /// <summary>True if the operator asks by the admin API, and so need not have this machine's secrets.</summary>
+    public bool IsRemote { get; init; }
+
+    public static string Explain(ClusterView cluster, Exception failure) =>
+        $"{cluster.Explain(failure.Message, failure)}\nTo see what must come first, run: mailproxy check --connect";
+
+    /// <summary>Returns the registration.</summary>
+    public async Task<ServiceHealth> AddAsync(NewServer server, bool mayReplace, ProxyConfig config, CancellationToken stop)
     {
         // Wrong words and a missing Consul are found before the ports take their time.
         server.ToStore();
@@ -49,6 +56,13 @@ internal sealed class ServerRegistrar : IDisposable
         if (FixedOf(server, config.Stores)?.ProblemOf(store.Address, store.Tls, store.Login) is { } problem)
         {
             throw new OperationException($"Nothing was registered, because {problem}. Change that on all nodes first (docs/stores.md).");
+        }
+
+        if (IsRemote && !IsVouchedFor(store, config.Stores))
+        {
+            throw new OperationException(
+                "Nothing was registered, because the server would get the proxies' passwords. By the admin API, it needs TLS with a CA of your own "
+                + "in Stores:Tls:Authorities, or its address in Stores:Access. Otherwise run the command on the node, without --api.");
         }
 
         using var trials = new StoreTrials(config, _cluster.File.Path, new(_output, stop));
@@ -72,6 +86,7 @@ internal sealed class ServerRegistrar : IDisposable
 
         _output.WriteLine($"Registered: {NewServer.WordsOf(registration)}");
         await AdviseAsync(store, stop);
+        return registration;
     }
 
     /// <param name="name">The name or address of the server; null if the store has only one.</param>
@@ -121,6 +136,14 @@ internal sealed class ServerRegistrar : IDisposable
     }
 
     private static FixedStore? FixedOf(NewServer server, StoresOptions stores) => stores.FixedStores().FirstOrDefault(store => store.Id == server.Id);
+
+    // Anybody can get a public CA's certificate for a server of their own.
+    private static bool IsVouchedFor(StoreNode store, StoresOptions stores)
+    {
+        var access = stores.Access.Find(one => one.Store == store.Id);
+        var hasOwnAuthority = stores.Tls.Authorities.Length > 0 || access is { Authorities.Length: > 0 };
+        return access is { Addresses.Count: > 0 } || (hasOwnAuthority && store.Tls != StoreTlsMode.None);
+    }
 
     // A proxy that logs in at reference stores by its certificate has an account only for other servers.
     private static NewServer WithLogin(NewServer server, StoresOptions stores)

@@ -65,7 +65,7 @@ public sealed class FailingFenceTests : IDisposable
         proxy.Router.ServerFailed(proxy.Router.Route("alice@example.org", Store).Store!);
         await Eventually.TrueAsync(() => CallsOf("fence") > 0);
 
-        await cluster.Admin.Servers.ForgetAsync("gone-1", CancellationToken.None);
+        await cluster.Admin.Proxies.ForgetAsync("gone-1", CancellationToken.None);
         await cluster.TableAsync(table => table.Serving!.Name == "mail-2");
 
         // Both commands are retried after 1, 2 and 4 s. One fence may have been starting when the table changed.

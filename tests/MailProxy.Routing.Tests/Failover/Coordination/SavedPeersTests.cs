@@ -19,7 +19,7 @@ public sealed class SavedPeersTests : IDisposable
         _peers = new(FilePath, "own", (url, _) => Task.FromResult(_answers.GetValueOrDefault(url.Host)));
         string[] nodes = ["a", "b", "own"];
         var known = nodes.Select(node => FeedRig.Pair($"mailproxy/proxies/.known/{node}", $$"""{"admin":"https://{{node}}:8083/"}"""));
-        _peers.Save(new Roster(new ConsulKeys("mailproxy"), [.. known], [], []));
+        _peers.Save(new Roster(new ConsulKeys("mailproxy"), [.. known], []));
     }
 
     private string FilePath => _folder.File("routing.json.peers");

@@ -45,7 +45,7 @@ public sealed class ServerPlacesTests
         var server = await ServerCluster.ServerOfAsync(proxy, Alice);
         using var consul = new ClusterAdmin(cluster.Cluster.Options, TimeProvider.System);
         var admin = consul.Servers;
-        await admin.ForgetAsync("proxy-1", None);
+        await consul.Proxies.ForgetAsync("proxy-1", None);
         await admin.SetDrainedAsync(ServerCluster.Store, server, isDrained: true, None);
         await cluster.Cluster.Log.WaitForWarningAsync("This proxy writes the key again");
         await proxy.Router.WaitForAsync(Alice, decision => decision.Store?.Server is { } other && other != server, ServerCluster.Store);
@@ -59,7 +59,7 @@ public sealed class ServerPlacesTests
         var admin = cluster.Admin.Servers;
         await Eventually.TrueAsync(async () => (await admin.ListAsync(None))[0].Unconfirmed.Count == 0);
 
-        await (isForgotten ? admin.ForgetAsync("proxy-1", None) : admin.TryWaiveAsync(ServerCluster.Store, "proxy-1", None));
+        await (isForgotten ? cluster.Admin.Proxies.ForgetAsync("proxy-1", None) : admin.TryWaiveAsync(ServerCluster.Store, "proxy-1", None));
 
         await Eventually.TrueAsync(
             async () => await cluster.ReadAsync("mailproxy/members/proxy-1") is { } key && MemberDocument.Read(key).Waived is null);

@@ -45,7 +45,6 @@ public sealed class SilentProxyTests
         await Eventually.TrueAsync(async () => (await cluster.Admin.Servers.ListAsync(None))[0].Unconfirmed.SequenceEqual([Gone]));
         await cluster.TableAsync(table => table.Serving!.Name == "mail-1");
 
-        await cluster.Admin.Servers.ForgetAsync(Gone, None);
         await cluster.Admin.Proxies.ForgetAsync(Gone, None);
 
         await cluster.TableAsync(table => table.Serving!.Name == "mail-2");

@@ -32,7 +32,7 @@ public sealed class VoteTests
         var reports = Enumerable.Range(0, running).Select(number => FeedRig.Pair($"{Keys.Proxies}on-{number}", "{}") with { Session = "a" });
         var entries = Enumerable.Range(0, silent).Select(number => FeedRig.Pair($"{Keys.Known}off-{number}", entry));
 
-        Assert.Equal(needed, new Roster(Keys, [.. reports, .. entries], [], []).VotesNeeded);
+        Assert.Equal(needed, new Roster(Keys, [.. reports, .. entries], []).VotesNeeded);
     }
 
     [Theory]
