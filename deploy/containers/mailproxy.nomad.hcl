@@ -49,6 +49,7 @@ job "mailproxy" {
 
       env {
         MAILPROXY__Node__Name      = "${node.unique.name}"
+        MAILPROXY__Node__Group     = "nomad-${NOMAD_JOB_NAME}"
         MAILPROXY__Node__Address   = "${attr.unique.network.ip-address}"
         MAILPROXY__Consul__Address = "${attr.unique.network.ip-address}:8500"
         MAILPROXY__Http__Admin     = "0.0.0.0:8081"

@@ -66,9 +66,10 @@ install.md: >-
   installation Debian package tarball Docker container arm64 systemd ports listeners IPv6 load balancer HAProxy Traefik
   PROXY protocol proxy_protocol send-proxy haproxy_trusted_networks real client IP idle timeouts XCLIENT ID
   TLS termination offloading nginx stream Envoy AWS NLB Google Cloud Azure keepalive
-  x-originating-ip behind front trusted installing apt deb Ubuntu Kubernetes Compose Nomad glibc environment variables
+  x-originating-ip behind front trusted installing apt deb Ubuntu Compose Nomad glibc environment variables
   validate configtest send-proxy-v2 accept-proxy set_real_ip_from realip proxy_timeout tunnel NAT loadbalancer
   ProxyProtocol preserving IPs ELB NLB
+kubernetes.md: k8s Helm chart pods Deployment StatefulSet autoscaling HPA NetworkPolicy cert-manager OpenShift GitOps
 locate.md: >-
   missing emails mails messages disappeared visible shown synced empty mailbox wrong server merge rename delete account
   erase vanished gone misplaced split renamed renaming merging erasure GDPR closed deletion
@@ -107,11 +108,13 @@ operations.md: >-
 performance.md: >-
   benchmarks speed slow throughput latency CPU memory usage overhead comparison RAM footprint consumption leak
 pins.md: pins home update directory pinned pinning prune writeback
+provisioning.md: provisioning automation billing portal idempotent retry onboarding offboarding integration
 routing.md: >-
   routing routes multiple backends upstream select choose per user domain based mapping remap hash sharding static
   register backend Consul KV ACL routed assign assignment slots referral weights default catalog discovery policies
   unreachable offline
 runbooks.md: alerts alerting compromised hacked stolen spammer abuse incident lock unlock
+secrets.md: rotate rotation rotating rollover credentials Vault
 security.md: >-
   security hardening threats vulnerabilities CVE secrets STARTTLS injection smuggling ALPACA enumeration downgrade
   breach compromised privileges flooding DoS pentest

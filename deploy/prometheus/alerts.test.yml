@@ -150,3 +150,17 @@ tests:
             exp_annotations:
               summary: Store store-1, or one of its servers, is down or hangs.
               runbook_url: docs/runbooks.md#storedown
+
+  - name: all targets of one cluster vanish, and another cluster's logins hide no failure
+    interval: 30s
+    input_series:
+      - { series: 'mailproxy_node_ready{mailproxy_cluster="gone"}', values: '1x20 stale' }
+      - { series: 'mailproxy_node_ready{mailproxy_cluster="small"}', values: '1x60' }
+      - { series: 'mailproxy_logins_total{mailproxy_cluster="small", mailproxy_login_outcome="failed"}', values: '0+1x60' }
+      - { series: 'mailproxy_logins_total{mailproxy_cluster="large", mailproxy_login_outcome="served"}', values: '0+3000x60' }
+    promql_expr_test:
+      - expr: 'count by (alertname, mailproxy_cluster) (ALERTS{alertstate="firing"})'
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="NoNodeReports", mailproxy_cluster="gone"}', value: 1 }
+          - { labels: '{alertname="LoginsFail", mailproxy_cluster="small"}', value: 1 }
