@@ -56,6 +56,7 @@ nav:
       - first-proxy.md
       - cluster.md
       - install.md
+      - kubernetes.md
       - Coming from elsewhere:
           - hosting-panels.md
           - from-nginx.md
@@ -73,6 +74,8 @@ nav:
           - old-copies.md
           - set-aside.md
           - pins.md
+          - provisioning.md
+          - secrets.md
           - upgrades.md
       - Set up:
           - consul.md
