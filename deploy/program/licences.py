@@ -14,7 +14,7 @@ import urllib.parse
 import xml.etree.ElementTree
 
 # Packages with these licences allow MailProxy to be distributed under the MIT licence.
-ALLOWED = {"MIT", "Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "PostgreSQL", "Zlib", "bzip2-1.0.6", "blessing"}
+ALLOWED = {"MIT", "Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "ISC", "PostgreSQL", "Zlib", "bzip2-1.0.6", "blessing"}
 
 # The licences of packages whose metadata points to a licence file or web page, instead of naming the licence.
 UNNAMED = {"BitFaster.Caching": "MIT", "K4os.Compression.LZ4": "MIT"}

@@ -41,7 +41,7 @@ public sealed class ReferenceTests
     {
         ["MailProxy.Transport"] = ["BouncyCastle.Cryptography"],
         ["MailProxy.Directory"] =
-            ["System.DirectoryServices.Protocols", "Npgsql", "Microsoft.Data.Sqlite", "BitFaster.Caching", "Konscious.Security.Cryptography.Argon2",
+            ["System.DirectoryServices.Protocols", "Npgsql", "Microsoft.Data.Sqlite", "BitFaster.Caching", "libsodium",
                 "StackExchange.Redis", "MySqlConnector", "Microsoft.IdentityModel.JsonWebTokens", "CsvHelper"],
         ["MailProxy.Logging"] = ["Serilog.AspNetCore"],
         ["MailProxy.Http"] = ["Yarp.ReverseProxy"],

@@ -1,5 +1,3 @@
-using Konscious.Security.Cryptography;
-
 namespace MailProxy.Directory.Passwords;
 
 // {ARGON2ID}, {ARGON2I} or {ARGON2} (OpenLDAP's name for both):
@@ -11,18 +9,15 @@ internal sealed class Argon2Hash : PasswordHash
     // Only version 1.3 of Argon2 is accepted (RFC 9106 3.1).
     private const string Version = "v=19";
 
-    private readonly bool _isArgon2Id;
-    private readonly int _memory;
-    private readonly int _passes;
-    private readonly int _lanes;
-    private readonly byte[] _salt;
-    private readonly byte[] _hash;
+    // libsodium's least length of a hash. Every known program writes at least as much.
+    private const int ShortestHash = 16;
 
-    private Argon2Hash(string scheme, bool isArgon2Id, int memory, int passes, int lanes, byte[] salt, byte[] hash)
-        : base(scheme) =>
-        (_isArgon2Id, _memory, _passes, _lanes, _salt, _hash) = (isArgon2Id, memory, passes, lanes, salt, hash);
+    private readonly string _encoded;
 
-    internal override int Memory => _memory;
+    private Argon2Hash(string scheme, int memory, string encoded)
+        : base(scheme) => (Memory, _encoded) = (memory, encoded);
+
+    internal override int Memory { get; }
 
     public static bool IsScheme(string scheme) => scheme is "ARGON2ID" or "ARGON2I" or "ARGON2";
 
@@ -37,31 +32,15 @@ internal sealed class Argon2Hash : PasswordHash
             && TryRead(p, "p=", 1, PasswordLimits.Argon2Lanes, out var lanes)
             && memory >= 8 * lanes
             && Decode(salt) is { Length: >= 8 and <= PasswordLimits.SaltOctets } saltOctets
-            && Decode(hash) is { Length: >= 4 and <= 64 } hashOctets
-            ? new Argon2Hash(scheme, isArgon2Id, memory, passes, lanes, saltOctets, hashOctets)
+            && Decode(hash) is { Length: >= ShortestHash and <= 64 } hashOctets
+            ? new Argon2Hash(scheme, memory, $"${name}${Version}$m={memory},t={passes},p={lanes}${Encode(saltOctets)}${Encode(hashOctets)}")
             : null;
     }
 
-    private protected override bool Matches(ReadOnlySpan<byte> password)
-    {
-        if (password.IsEmpty)
-        {
-            // The Argon2 library rejects empty passwords, and no account has an empty password.
-            return false;
-        }
+    // No account has an empty password.
+    private protected override bool Matches(ReadOnlySpan<byte> password) => !password.IsEmpty && LibSodium.Verify(_encoded, password);
 
-        var octets = password.ToArray();
-        try
-        {
-            using Argon2 argon2 = _isArgon2Id ? new Argon2id(octets) : new Argon2i(octets);
-            (argon2.MemorySize, argon2.Iterations, argon2.DegreeOfParallelism, argon2.Salt) = (_memory, _passes, _lanes, _salt);
-            return CryptographicOperations.FixedTimeEquals(argon2.GetBytes(_hash.Length), _hash);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(octets);
-        }
-    }
+    private static string Encode(byte[] octets) => Convert.ToBase64String(octets).TrimEnd('=');
 
     private static bool TryRead(string text, string name, int least, int most, out int value)
     {

@@ -6,7 +6,8 @@ namespace MailProxy.Directory.Passwords;
 /// queue.
 /// </summary>
 /// <param name="memory">Null for that of the process.</param>
-internal sealed class PasswordChecks(int atOnce, int waiting, HashMemory? memory = null) : IAsyncDisposable
+/// <param name="fitting">The same.</param>
+internal sealed class PasswordChecks(int atOnce, int waiting, HashMemory? memory = null, FittingPasswords? fitting = null) : IAsyncDisposable
 {
     /// <summary>
     /// The maximum number of comparisons that wait. Mail programs accept a wait of ten seconds. If a hash takes 10 ms, four processors compute about 4,096
@@ -21,6 +22,8 @@ internal sealed class PasswordChecks(int atOnce, int waiting, HashMemory? memory
         : this(Environment.ProcessorCount, DefaultWaiting)
     {
     }
+
+    private FittingPasswords Fitting => fitting ?? FittingPasswords.OfProcess;
 
     /// <summary>Compares a password. The result is null if too many comparisons are waiting.</summary>
     /// <param name="password">The password to compare. The password must not be cleared before the task ends, even if the task is cancelled.</param>
@@ -52,10 +55,31 @@ internal sealed class PasswordChecks(int atOnce, int waiting, HashMemory? memory
     /// Compares the password of a login, or the client's proof that it knows the password. The result is null if too many comparisons are waiting.
     /// </summary>
     /// <exception cref="InvalidOperationException">The system's library failed (see <see cref="PasswordHash.Verify"/>).</exception>
-    public Task<bool?> CompareAsync(PasswordHash hash, AuthenticationRequest request, CancellationToken cancellationToken) =>
+    public async ValueTask<bool?> CompareAsync(PasswordHash hash, AuthenticationRequest request, CancellationToken cancellationToken)
+    {
+        if (HasFitted(hash, request))
+        {
+            return true;
+        }
+
+        var matches = await CompareAfreshAsync(hash, request, cancellationToken);
+        if (matches == true && request.Proof is null)
+        {
+            Fitting.Add(hash, request.Secret.Octets.Span);
+        }
+
+        return matches;
+    }
+
+    /// <summary>The same, but it always takes the hash's time. This is for a decoy, whose quick answer would tell that another user has this password.</summary>
+    public Task<bool?> CompareAfreshAsync(PasswordHash hash, AuthenticationRequest request, CancellationToken cancellationToken) =>
         request.Proof is { } proof
             ? CompareAsync(hash, () => proof.Matches(hash), cancellationToken)
             : CompareAsync(hash, request.Secret, cancellationToken);
+
+    /// <summary>Puts first those of a user's stored passwords that this one has fitted, so that the others need no comparison.</summary>
+    public IEnumerable<T> FittingFirst<T>(IReadOnlyList<T> stored, Func<T, PasswordHash?> hashOf, AuthenticationRequest request) =>
+        stored.Count < 2 ? stored : stored.OrderByDescending(one => hashOf(one) is { } hash && HasFitted(hash, request));
 
     /// <summary>Waits until the running comparisons end. Do not start a comparison after this call.</summary>
     public async ValueTask DisposeAsync()
@@ -64,4 +88,7 @@ internal sealed class PasswordChecks(int atOnce, int waiting, HashMemory? memory
         await _admission.DrainAsync();
         _admission.Dispose();
     }
+
+    private bool HasFitted(PasswordHash hash, AuthenticationRequest request) =>
+        !hash.IsCheap && request.Proof is null && Fitting.Has(hash, request.Secret.Octets.Span);
 }

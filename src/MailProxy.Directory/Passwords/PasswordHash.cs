@@ -16,6 +16,9 @@ public abstract class PasswordHash
     /// </summary>
     internal virtual bool IsCheap => false;
 
+    /// <summary>A digest of the stored text, if a comparison is slow. Otherwise null.</summary>
+    internal UInt128? Identity { get; set; }
+
     /// <summary>The memory that a comparison takes, in KiB, if that is more than a few.</summary>
     internal virtual int Memory => 0;
 

@@ -39,6 +39,7 @@ public static class PasswordParser
         (hash, error) = (Parse(label[0], encoding, value), null);
         if (hash is not null)
         {
+            hash.Identity = hash.IsCheap ? null : BinaryPrimitives.ReadUInt128LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(stored)));
             return true;
         }
 

@@ -79,7 +79,7 @@ public sealed partial class SuccessFile : IAsyncDisposable
     private SuccessMemory? Read()
     {
         var length = new FileInfo(_path).Length - HeaderBytes - sizeof(ulong);
-        if (length is < 0 or > 2L * SuccessTable.Size * EntryBytes)
+        if (length is < 0 or > 2L * SuccessTable.MostEntries * EntryBytes)
         {
             throw new InvalidDataException("its size is wrong");
         }

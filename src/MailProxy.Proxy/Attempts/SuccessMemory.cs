@@ -1,7 +1,7 @@
 namespace MailProxy.Proxy.Attempts;
 
 /// <summary>
-/// The only memory of who has succeeded before. It is always on, and holds hashes in at most 8 MB, but no name and no address.
+/// The only memory of who has succeeded before. It is always on, and holds hashes, but no name and no address.
 /// Thread-safe.
 /// </summary>
 /// <param name="seed">Must be random, so that nobody can choose a name that counts as known.</param>

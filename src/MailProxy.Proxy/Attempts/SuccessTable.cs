@@ -1,18 +1,23 @@
 namespace MailProxy.Proxy.Attempts;
 
 /// <summary>
-/// Keeps 32 bits for each of half a million hashes, in at most 4 MB. A full row forgets its oldest entry. Thread-safe, and only
+/// Keeps 32 bits for each of millions of hashes, in 8 bytes each. A row that is full and cannot grow forgets its oldest entry. Thread-safe, and only
 /// changes take the lock.
 /// </summary>
-internal sealed class SuccessTable
+/// <param name="mostColumns">A power of two from 4 on. The table takes at most as many MiB.</param>
+internal sealed class SuccessTable(int mostColumns)
 {
-    public const int Size = Rows * Columns;
+    /// <summary>The number of positions, as <see cref="Recent"/> names them.</summary>
+    public const int Size = Rows * LeastColumns;
+
+    public const int MostEntries = Rows * WidestRow;
 
     private const int Rows = 1 << 17;
-    private const int Columns = 4;
+    private const int LeastColumns = 4;
+    private const int WidestRow = 128;
 
-    // Pages are made when they are needed, so a small site does not pay for a large one.
-    private const int PageSize = 1 << 9;
+    // Pages are made and widened when that is needed, so a small site does not pay for a large one.
+    private const int PageRows = 1 << 7;
 
     // An entry has the upper 26 bits of its key, the day of its last success in 6 bits, and its value.
     private const ulong KeyBits = 0xFFFF_FFC0_0000_0000;
@@ -20,8 +25,14 @@ internal sealed class SuccessTable
     private const int Days = 64;
 
     private readonly Lock _gate = new();
-    private readonly ulong[]?[] _pages = new ulong[Size / PageSize][];
+    private readonly ulong[]?[] _pages = new ulong[Rows / PageRows][];
     private long _changes;
+
+    /// <summary>Takes at most a 64th of the memory that the process may use.</summary>
+    public SuccessTable()
+        : this((int)Math.Clamp(1L << (int)long.Log2(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 26), LeastColumns, WidestRow))
+    {
+    }
 
     /// <summary>The day that changes are marked with, counted from any beginning.</summary>
     public int Today { get; set; }
@@ -41,9 +52,9 @@ internal sealed class SuccessTable
 
         lock (_gate)
         {
-            var row = MakePageOf(IndexOf(key)).AsSpan(IndexOf(key) % PageSize, Columns);
+            var row = MakeRow((int)(key % Rows), needsRoom: EntryOf(key) == 0);
             var column = 0;
-            while (column < Columns - 1 && !Matches(row[column], key))
+            while (column < row.Length - 1 && row[column] != 0 && !Matches(row[column], key))
             {
                 column++;
             }
@@ -74,7 +85,7 @@ internal sealed class SuccessTable
                 var entry = Volatile.Read(ref page[i]);
                 if (entry != 0 && AgeOf(entry) < days)
                 {
-                    yield return ((number * PageSize) + i, entry);
+                    yield return (((number * PageRows) + (i / (page.Length / PageRows))) * LeastColumns, entry);
                 }
                 else if (entry != 0)
                 {
@@ -85,9 +96,16 @@ internal sealed class SuccessTable
     }
 
     /// <summary>Takes an entry of <see cref="Recent"/>. Call this before any other use.</summary>
-    public void Restore(int index, ulong entry) => MakePageOf(index)[index % PageSize] = entry;
+    public void Restore(int index, ulong entry)
+    {
+        var row = MakeRow(index / LeastColumns, needsRoom: true);
+        if (row.IndexOf(0UL) is >= 0 and var free)
+        {
+            row[free] = entry;
+        }
+    }
 
-    private static int IndexOf(ulong key) => (int)(key % Rows) * Columns;
+    private static Span<ulong> RowOf(ulong[] page, int row) => page.AsSpan(row % PageRows * (page.Length / PageRows), page.Length / PageRows);
 
     private static bool Matches(ulong entry, ulong key) => ((entry ^ key) & KeyBits) == 0;
 
@@ -98,17 +116,33 @@ internal sealed class SuccessTable
     private ulong Changed(ulong key, ulong entry, uint bits, uint cleared) =>
         (key & KeyBits) | MarkOf(Today) | ((uint)entry & ~cleared) | bits;
 
-    private ulong[] MakePageOf(int index) => _pages[index / PageSize] ??= new ulong[PageSize];
+    private Span<ulong> MakeRow(int row, bool needsRoom)
+    {
+        var page = _pages[row / PageRows] ??= new ulong[PageRows * LeastColumns];
+        if (!needsRoom || RowOf(page, row)[^1] == 0 || page.Length / PageRows >= mostColumns)
+        {
+            return RowOf(page, row);
+        }
+
+        var wider = new ulong[2 * page.Length];
+        for (var other = 0; other < PageRows; other++)
+        {
+            RowOf(page, other).CopyTo(RowOf(wider, other));
+        }
+
+        Volatile.Write(ref _pages[row / PageRows], wider);
+        return RowOf(wider, row);
+    }
 
     private ulong EntryOf(ulong key)
     {
-        var index = IndexOf(key);
-        if (_pages[index / PageSize] is not { } page)
+        var row = (int)(key % Rows);
+        if (_pages[row / PageRows] is not { } page)
         {
             return 0;
         }
 
-        foreach (ref var slot in page.AsSpan(index % PageSize, Columns))
+        foreach (ref var slot in RowOf(page, row))
         {
             var entry = Volatile.Read(ref slot);
             if (Matches(entry, key))

@@ -125,6 +125,23 @@ public sealed class SuccessFileTests : IDisposable
         Assert.True(memory.HasLoggedIn("alice@example.org", Home));
     }
 
+    [Theory, InlineData(4, false), InlineData(32, true)]
+    public void A_table_grows_as_far_as_it_may_and_is_restored_whole(int mebibytes, bool keepsAll)
+    {
+        var random = new Random(1);
+        ulong[] keys = [.. Enumerable.Range(0, 1_000_000).Select(_ => (ulong)random.NextInt64() << 1 | (uint)random.Next(2))];
+        var (table, restored) = (new SuccessTable(mebibytes), new SuccessTable(mebibytes));
+        Array.ForEach(keys, key => table.Set(key, 1));
+
+        foreach (var (position, entry) in table.Recent(days: 1))
+        {
+            restored.Restore(position, entry);
+        }
+
+        Assert.Equal(keepsAll, Array.TrueForAll(keys, key => table.Get(key) == 1));
+        Assert.DoesNotContain(keys, key => table.Get(key) != restored.Get(key));
+    }
+
     private static Attempt Note(SuccessMemory memory, Attempt attempt)
     {
         memory.Note(ref attempt);

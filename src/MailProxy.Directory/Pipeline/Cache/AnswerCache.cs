@@ -12,8 +12,8 @@ internal sealed class AnswerCache<TKey, TAnswer>(DirectoryCacheOptions options, 
     // seconds.
     private const int RefusalShare = 8;
 
-    private readonly ConcurrentLru<TKey, Kept<TAnswer>> _good = new(Environment.ProcessorCount, options.Entries, comparer);
-    private readonly ConcurrentLru<TKey, Kept<TAnswer>> _refusals = new(Environment.ProcessorCount, Math.Max(16, options.Entries / RefusalShare), comparer);
+    private readonly ConcurrentLru<TKey, Kept<TAnswer>> _good = new(Environment.ProcessorCount, options.Capacity, comparer);
+    private readonly ConcurrentLru<TKey, Kept<TAnswer>> _refusals = new(Environment.ProcessorCount, Math.Max(16, options.Capacity / RefusalShare), comparer);
 
     public bool HasGood => _good.Count > 0;
 

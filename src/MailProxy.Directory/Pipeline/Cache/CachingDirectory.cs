@@ -31,7 +31,7 @@ internal sealed class CachingDirectory : DelegatingDirectory
         _metrics = new DirectoryMetrics(name);
         _verdicts = new(options, EqualityComparer<VerdictKey>.Default, time);
         _addresses = new(options, EqualityComparer<AddressKey>.Default, time);
-        _variants = new(_addresses, options.Entries);
+        _variants = new(_addresses, options.Capacity);
         _refused = new(options, _hashKey, time);
     }
 

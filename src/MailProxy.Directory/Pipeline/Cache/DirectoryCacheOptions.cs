@@ -35,9 +35,12 @@ public sealed class DirectoryCacheOptions
 
     /// <summary>
     /// Maximum number of cached answers about logins. The same number of answers about addresses is cached as well. An answer takes about 300 bytes.
+    /// Empty: one for each 8 kB of the memory that the process may use, from 100,000 to 4 million.
     /// </summary>
     [Range(16, 10_000_000)]
-    public int Entries { get; set; } = 100_000;
+    public int? Entries { get; set; }
+
+    internal int Capacity => Entries ?? TableSize.AtLeast(100_000);
 
     internal bool IsOff => Positive == TimeSpan.Zero && Negative == TimeSpan.Zero && LastGood == TimeSpan.Zero;
 

@@ -7,11 +7,11 @@ namespace MailProxy.Directory.Pipeline.Cache;
 /// <param name="hashKey">The secret key for the hashes of passwords.</param>
 internal sealed class RefusedUsers(DirectoryCacheOptions options, byte[] hashKey, TimeProvider time)
 {
-    private readonly ConcurrentLru<string, long> _accounts = new(Environment.ProcessorCount, options.Entries, StringComparer.OrdinalIgnoreCase);
-    private readonly ConcurrentLru<VerdictKey, long> _passwords = new(options.Entries);
+    private readonly ConcurrentLru<string, long> _accounts = new(Environment.ProcessorCount, options.Capacity, StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentLru<VerdictKey, long> _passwords = new(options.Capacity);
 
     // The users who have an entry in _passwords. It spares the other logins a hash.
-    private readonly ConcurrentLru<string, long> _mistaken = new(Environment.ProcessorCount, options.Entries, StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentLru<string, long> _mistaken = new(Environment.ProcessorCount, options.Capacity, StringComparer.OrdinalIgnoreCase);
     private volatile bool _hasAny;
 
     /// <summary>Call this with each answer of the directory.</summary>

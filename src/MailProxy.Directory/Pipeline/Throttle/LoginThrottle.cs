@@ -17,11 +17,11 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
 
     private readonly ThrottleLimits _limits = new(options);
     private readonly Chance _chance = new(random);
-    private readonly ConcurrentLru<VisitorKey, Visitor> _known = new(Environment.ProcessorCount, options.Entries, VisitorKey.Comparer);
-    private readonly ConcurrentLru<VisitorKey, Visitor> _strangers = new(Environment.ProcessorCount, options.Entries, VisitorKey.Comparer);
+    private readonly ConcurrentLru<VisitorKey, Visitor> _known = new(Environment.ProcessorCount, options.Capacity, VisitorKey.Comparer);
+    private readonly ConcurrentLru<VisitorKey, Visitor> _strangers = new(Environment.ProcessorCount, options.Capacity, VisitorKey.Comparer);
     private readonly ConcurrentLru<ClientPrefix, AddressRecord> _addresses =
-        new(Environment.ProcessorCount, options.Entries, EqualityComparer<ClientPrefix>.Default);
-    private readonly ConcurrentLru<string, UserRecord> _users = new(Environment.ProcessorCount, options.Entries, StringComparer.OrdinalIgnoreCase);
+        new(Environment.ProcessorCount, options.Capacity, EqualityComparer<ClientPrefix>.Default);
+    private readonly ConcurrentLru<string, UserRecord> _users = new(Environment.ProcessorCount, options.Capacity, StringComparer.OrdinalIgnoreCase);
     private readonly ThrottledLogins _held = new(options, time);
     private readonly byte[] _hashKey = RandomNumberGenerator.GetBytes(32);
     private int _waiting;

@@ -46,11 +46,12 @@ public sealed class ThrottleOptions
 
     /// <summary>
     /// Maximum number of users that are remembered. The same maximum applies to addresses, and to pairs of a user and an address. An entry takes about 250
-    /// bytes.
+    /// bytes. Empty: one for each 8 kB of the memory that the process may use, from 50,000 to 4 million.
     /// </summary>
-    /// <remarks>With the default, the remembered users and addresses take about 50 MB of memory.</remarks>
     [Range(16, 10_000_000)]
-    public int Entries { get; set; } = 50_000;
+    public int? Entries { get; set; }
+
+    internal int Capacity => Entries ?? TableSize.AtLeast(50_000);
 
     /// <summary>Maximum number of attempts that are delayed at the same time. Each of them keeps a session open.</summary>
     [Range(1, 1_000_000)]

@@ -135,7 +135,7 @@ public sealed class FileUserDirectory : IDirectoryProvider
     {
         var hasCompared = false;
         var passwords = record.Passwords;
-        foreach (var password in passwords)
+        foreach (var password in _checks.FittingFirst(passwords, static one => one.Hash, request))
         {
             if (!password.IsFor(request.Protocol))
             {
@@ -170,7 +170,7 @@ public sealed class FileUserDirectory : IDirectoryProvider
 
     private async ValueTask<AuthenticationResult> DecoyAsync(
         UserTable table, AuthenticationRequest request, AuthenticationOutcome outcome, string detail, CancellationToken cancellationToken) =>
-        request.Proof is not { IsVerified: true } && await _checks.CompareAsync(table.Decoy(request.AuthenticationId), request, cancellationToken) is null
+        request.Proof is not { IsVerified: true } && await _checks.CompareAfreshAsync(table.Decoy(request.AuthenticationId), request, cancellationToken) is null
             ? TooMany
             : new AuthenticationResult(outcome, Detail: detail);
 

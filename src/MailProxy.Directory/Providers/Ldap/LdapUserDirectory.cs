@@ -271,12 +271,12 @@ public sealed class LdapUserDirectory : IDirectoryProvider
         if (usable.Count == 0)
         {
             // The password is compared with a decoy (another user's hash), so that the refusal takes as long as for a wrong password.
-            await MatchesAsync(_decoys.For(request.AuthenticationId), request, cancellationToken);
+            await MatchesAsync(_decoys.For(request.AuthenticationId), request, isDecoy: true, cancellationToken);
         }
 
-        foreach (var password in usable)
+        foreach (var password in _checks.FittingFirst(usable, static one => one.Hash, request))
         {
-            var matches = await MatchesAsync(password.Hash, request, cancellationToken);
+            var matches = await MatchesAsync(password.Hash, request, isDecoy: account is null, cancellationToken);
             if (account is not null)
             {
                 _decoys.Learn(account.User.Name, password.Hash);
@@ -303,11 +303,11 @@ public sealed class LdapUserDirectory : IDirectoryProvider
             : throw new LdapFaultException(LdapFault.Unusable, $"{account?.Dn}: {stored.Problem}, and no other password matches");
     }
 
-    private async Task<bool> MatchesAsync(PasswordHash hash, AuthenticationRequest request, CancellationToken cancellationToken)
+    private async Task<bool> MatchesAsync(PasswordHash hash, AuthenticationRequest request, bool isDecoy, CancellationToken stop)
     {
         try
         {
-            return await _checks.CompareAsync(hash, request, cancellationToken)
+            return (isDecoy ? await _checks.CompareAfreshAsync(hash, request, stop) : await _checks.CompareAsync(hash, request, stop))
                 ?? throw new LdapFaultException(LdapFault.Refused, "too many passwords are waiting to be checked");
         }
         catch (InvalidOperationException exception)

@@ -227,11 +227,11 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         AddressName name, IReadOnlyList<SqlCandidate> candidates, AuthenticationRequest request, CancellationToken cancellationToken)
     {
         var hasCompared = false;
-        foreach (var candidate in candidates.Where(candidate => candidate is { IsForProtocol: true, Hash: not null }))
+        foreach (var candidate in _checks.FittingFirst(candidates, static one => one.Hash, request).Where(one => one is { IsForProtocol: true, Hash: not null }))
         {
             hasCompared = true;
             _decoys.Learn(name.ToString(), candidate.Hash!);
-            var (matches, trouble) = await MatchesAsync(candidate.Hash!, request, cancellationToken);
+            var (matches, trouble) = await MatchesAsync(candidate.Hash!, request, isDecoy: false, cancellationToken);
             if (trouble is not null)
             {
                 return Unavailable(trouble);
@@ -275,7 +275,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
     {
         if (!_queries.User.JudgesPassword && request.Proof is not { IsVerified: true })
         {
-            var (_, trouble) = await MatchesAsync(_decoys.For(request.AuthenticationId), request, cancellationToken);
+            var (_, trouble) = await MatchesAsync(_decoys.For(request.AuthenticationId), request, isDecoy: true, cancellationToken);
             if (trouble is not null)
             {
                 return Unavailable(trouble);
@@ -285,11 +285,11 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         return new AuthenticationResult(AuthenticationOutcome.NoSuchUser, Detail: detail);
     }
 
-    private async ValueTask<(bool Matches, string? Trouble)> MatchesAsync(PasswordHash hash, AuthenticationRequest request, CancellationToken cancellationToken)
+    private async ValueTask<(bool Matches, string? Trouble)> MatchesAsync(PasswordHash hash, AuthenticationRequest request, bool isDecoy, CancellationToken stop)
     {
         try
         {
-            var matches = await _checks.CompareAsync(hash, request, cancellationToken);
+            var matches = isDecoy ? await _checks.CompareAfreshAsync(hash, request, stop) : await _checks.CompareAsync(hash, request, stop);
             return (matches == true, matches is null ? "too many passwords are waiting to be checked" : null);
         }
         catch (InvalidOperationException exception)

@@ -231,13 +231,13 @@ public sealed class CachingDirectoryTests : IAsyncDisposable
     {
         await ExpectAsync(AuthenticationOutcome.Authenticated, asked: 1);
         _provider.Answer = AuthenticationOutcome.WrongPassword;
-        for (var i = 0; i < 5 * _options.Entries; i++)
+        for (var i = 0; i < 5 * _options.Capacity; i++)
         {
             await AskAsync($"guess {i}");
         }
 
         _provider.Answer = AuthenticationOutcome.TemporarilyUnavailable;
-        await ExpectAsync(AuthenticationOutcome.Authenticated, asked: 1 + (5 * _options.Entries));
+        await ExpectAsync(AuthenticationOutcome.Authenticated, asked: 1 + (5 * _options.Capacity));
     }
 
     [Fact]
