@@ -70,6 +70,7 @@ internal sealed class MoveContext(
     public async Task StartAsync(CancellationToken stop)
     {
         StartRouting();
+        Moves.Consul.PinCount = Routes.Consul.PinCount = () => _routing.Pins.Count;
         await directory(stop);
         try
         {

@@ -3,8 +3,11 @@ namespace MailProxy.Routing;
 /// <summary>The pins of one proxy, for the commands that remove needless ones (docs/pins.md).</summary>
 public sealed class ProxyPins
 {
-    /// <summary>The number of pins at which operators are warned. Each changed pin sends all of them to every proxy.</summary>
-    public const int Many = 10_000;
+    /// <summary>The number of pins at which operators are warned. A million are tested, and take 2 GB in Consul.</summary>
+    public const int Many = 500_000;
+
+    /// <summary>From this number of pins on, commands tell the proxies which pin they have written.</summary>
+    public const int Announced = 10_000;
 
     private readonly Router _router;
     private bool _isWarned;
@@ -33,7 +36,7 @@ public sealed class ProxyPins
         var count = Count;
         if ((count >= Many || count < Many * 9 / 10) && Interlocked.Exchange(ref _isWarned, count >= Many) is false && count >= Many)
         {
-            logger.LogWarning("There are {Count} pins, and each change sends all of them to every proxy. See 'mailproxy pins prune'", count);
+            logger.LogWarning("There are {Count} pins, which take much memory in Consul and in each proxy. See 'mailproxy pins prune'", count);
         }
     };
 }

@@ -31,7 +31,19 @@ public static class RoutingReadiness
         {
             await tell.WriteLineAsync(
                 $"No routes yet: {(routing.Problems is [var first, ..] ? first : "Consul has not answered")}. Trying again, for {limit.TotalSeconds:0} s in all.");
-            await routing.ReadyAsync(stop).WaitAsync(limit - Soon, time, stop);
+            await WaitAsync(routing.ReadyAsync(stop), () => routing is RoutingService { IsLoading: true }, limit - Soon, time, stop);
         }
+    }
+
+    /// <summary>Waits until the limit, and beyond it as long as Consul is sending the routes.</summary>
+    internal static async Task WaitAsync(Task ready, Func<bool> isLoading, TimeSpan limit, TimeProvider time, CancellationToken stop)
+    {
+        await ready.WaitAsync(limit, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        while (!ready.IsCompleted && !stop.IsCancellationRequested && isLoading())
+        {
+            await ready.WaitAsync(Soon, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await ready.WaitAsync(TimeSpan.Zero, time, stop);
     }
 }

@@ -30,7 +30,9 @@ public sealed class RoutingService : IRoutingSource
     /// <exception cref="ConsulException">The address of Consul is not valid. To avoid this exception, call <see cref="ConsulOptions.Validate"/>
     /// first.</exception>
     public RoutingService(ConsulOptions options, ILoggerFactory loggers, TimeProvider time)
-        : this(options, ConsulClients.Create(options, time), loggers, time, Random.Shared, new WatchOptions { Wait = options.WaitTime })
+        : this(
+            options, ConsulClients.Create(options.WithMoreConnections(FolderPlan.MostWatches), time), loggers, time, Random.Shared,
+            new WatchOptions { Wait = options.WaitTime })
     {
     }
 
@@ -81,6 +83,9 @@ public sealed class RoutingService : IRoutingSource
 
     /// <summary>For each store that a route names and Consul does not list: a text for the operator.</summary>
     public IReadOnlyList<string> RoutesToUnlistedStores => _router.RoutesToUnlistedStores;
+
+    /// <inheritdoc cref="IFeed.IsLoading"/>
+    internal bool IsLoading => _feeds.Any(feed => feed.IsLoading);
 
     internal RoutingView View => _router.View;
 
@@ -135,7 +140,7 @@ public sealed class RoutingService : IRoutingSource
         _feeds = [.. _feeds, RoutingFeeds.CreateLocks(_context)];
         _router.ServesUsers = true;
         _membership = new ProxyMembership(
-            _consul, keys, participation, () => new AppliedRoutes(pins.Applied, slots.Applied, slots.Count), _context.Watch, _time, _logger);
+            _consul, keys, participation, () => new(pins.Applied, slots.Applied, slots.Count, pins.Heard), _context.Watch, _time, _logger);
         Pins.WarnIfMany(_logger);
         _confirmer = new MoveConfirmer(_consul, keys, participation.NodeId, presence, _router, _time, _logger);
     }
@@ -189,7 +194,7 @@ public sealed class RoutingService : IRoutingSource
 
     /// <summary>Lists the routes that Consul has lost, and that this proxy still uses.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
-    public async Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken stop) => LostSince is null ? [] : await _loss.FindAsync(stop);
+    public async Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken stop) => LostSince is null ? [] : [.. await _loss.FindAsync(stop)];
 
     /// <summary>Stops using the routes that Consul has lost, within a second. Returns false if there are none.</summary>
     public bool AcceptLoss() => _loss.Accept();

@@ -126,6 +126,7 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
     {
         if (await company.Writes.ApplyAsync(operations, cancellationToken) is not { Count: > 0 } errors)
         {
+            await consul.AnnouncePinAsync(Move.User, cancellationToken);
             return;
         }
 

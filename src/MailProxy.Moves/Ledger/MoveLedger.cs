@@ -18,6 +18,8 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
     {
     }
 
+    public RetryingConsul Consul => consul;
+
     public MailLocks Locks { get; } = new(consul);
 
     public static MoveException AlreadyMoving(MoveListing other) => new(
@@ -171,6 +173,7 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
             await Locks.RequireFreeAsync(move.User, cancellationToken);
         }
 
+        await consul.AnnouncePinAsync(move.User, cancellationToken);
         return errors is [{ OpIndex: > 0 } error, ..]
             ? throw new ConsulException(ConsulFault.Temporary, $"the move could not be recorded: {error.What}") : errors.Count == 0;
     }

@@ -9,16 +9,15 @@ internal sealed class PinLedger(RetryingConsul consul)
     /// <summary>Reads every valid pin, by user name.</summary>
     public async Task<IReadOnlyDictionary<string, PinEntry>> ListAsync(CancellationToken cancellationToken)
     {
-        var pairs = await consul.ListAsync(consul.Keys.Pins, cancellationToken);
-        var entries = new Dictionary<string, PinEntry>(pairs.Count, StringComparer.Ordinal);
-        foreach (var pair in pairs)
-        {
-            if (PinParser.TryParse(pair.Value, out var pin, out _))
+        var entries = new Dictionary<string, PinEntry>(StringComparer.Ordinal);
+        var folder = new Routing.Consul.Feeds.LargeFolder(consul.Client, consul.Keys.Pins);
+        await consul.RunAsync(
+            () =>
             {
-                entries[pair.Key[consul.Keys.Pins.Length..]] = new PinEntry(pin, pair.ModifyIndex);
-            }
-        }
-
+                entries.Clear();
+                return folder.ReadAsync(consul.PinCount() > Routing.Consul.Feeds.FolderPlan.LargestPart, pairs => Add(pairs, entries), cancellationToken);
+            },
+            cancellationToken);
         return entries;
     }
 
@@ -66,13 +65,7 @@ internal sealed class PinLedger(RetryingConsul consul)
         {
             // The verb "get" would fail for a missing key. "get-tree" also brings longer keys, which do no harm.
             List<TxnKvOperation> operations = [.. some.Select(user => new TxnKvOperation { Verb = "get-tree", Key = consul.Keys.Pin(user) })];
-            foreach (var pair in (await consul.RunAsync(() => consul.Client.Txn.ApplyAsync(operations, stop), stop)).Results?.Select(one => one.Kv) ?? [])
-            {
-                if (PinParser.TryParse(pair.Value, out var pin, out _))
-                {
-                    entries[pair.Key[consul.Keys.Pins.Length..]] = new PinEntry(pin, pair.ModifyIndex);
-                }
-            }
+            Add((await consul.RunAsync(() => consul.Client.Txn.ApplyAsync(operations, stop), stop)).Results?.Select(one => one.Kv) ?? [], entries);
         }
 
         return entries;
@@ -126,6 +119,8 @@ internal sealed class PinLedger(RetryingConsul consul)
                 : new TxnKvOperation { Verb = "cas", Key = consul.Keys.Pin(user), Value = PinParser.Write(next), Index = index };
             isDone = (next is null && pair is null) || await consul.RunAsync(() => TryApplyAsync([operation], cancellationToken), cancellationToken);
         }
+
+        await consul.AnnouncePinAsync(user, cancellationToken);
     }
 
     /// <summary>Writes a pin, unless the user's pin is not <paramref name="expected"/> any more.</summary>
@@ -139,7 +134,9 @@ internal sealed class PinLedger(RetryingConsul consul)
         }
 
         var operation = new TxnKvOperation { Verb = "cas", Key = consul.Keys.Pin(user), Value = PinParser.Write(next), Index = pair?.ModifyIndex ?? 0 };
-        return await consul.RunAsync(() => TryApplyAsync([operation], stop), stop);
+        var isWritten = await consul.RunAsync(() => TryApplyAsync([operation], stop), stop);
+        await consul.AnnouncePinAsync(user, stop);
+        return isWritten;
     }
 
     // Proxies keep their pins for a while if all disappear at once, unless they are told that this is meant.
@@ -149,6 +146,17 @@ internal sealed class PinLedger(RetryingConsul consul)
         {
             var now = System.Text.Encoding.ASCII.GetBytes(consul.Time.GetUtcNow().ToString("u", System.Globalization.CultureInfo.InvariantCulture));
             await consul.RunAsync(() => consul.Client.Kv.PutAsync(consul.Keys.Unpinned, now, stop), stop);
+        }
+    }
+
+    private void Add(IEnumerable<KvPair> pairs, Dictionary<string, PinEntry> entries)
+    {
+        foreach (var pair in pairs)
+        {
+            if (PinParser.TryParse(pair.Value, out var pin, out _))
+            {
+                entries[pair.Key[consul.Keys.Pins.Length..]] = new PinEntry(pin, pair.ModifyIndex);
+            }
         }
     }
 

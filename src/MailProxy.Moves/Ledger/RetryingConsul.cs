@@ -19,6 +19,9 @@ internal sealed class RetryingConsul(IConsulClient client, string prefix, TimePr
 
     public TimeProvider Time => time;
 
+    /// <summary>Returns the number of pins that the command has loaded.</summary>
+    public Func<int> PinCount { get; set; } = () => 0;
+
     public static MoveException Refusal(ConsulException e) => e.Fault is ConsulFault.Denied
         ? new MoveException($"Consul does not permit this: {e.Message}. The rights that the token needs: docs/moving-users.md, Rights.", e)
         : new MoveException($"Consul: {e.Message}", e);
@@ -94,6 +97,24 @@ internal sealed class RetryingConsul(IConsulClient client, string prefix, TimePr
             throw new MoveException($"The Consul token lacks the rule key_prefix \"{folder}\" {{ policy = \"write\" }}. Nothing was changed.", denied);
         }
     }
+
+    /// <summary>Call this after writing a pin. Proxies that watch the pins in parts may otherwise take a minute to find one that begins like no other.</summary>
+    public async Task AnnouncePinAsync(string user, CancellationToken stop)
+    {
+        try
+        {
+            await (PinCount() < Routing.ProxyPins.Announced ? Task.CompletedTask : RingAsync(Keys.PinBell(user), user, stop));
+        }
+        catch (ConsulException)
+        {
+            // The pin is written, and nothing safe depends on how soon it applies.
+            return;
+        }
+    }
+
+    /// <summary>Writes one of <see cref="ConsulKeys.PinBells"/>, once. Its value begins with a random word, because Consul ignores an equal value.</summary>
+    public Task RingAsync(string bell, string text, CancellationToken stop) =>
+        client.Kv.PutAsync(bell, System.Text.Encoding.UTF8.GetBytes($"{Guid.NewGuid():N} {text}"), stop);
 
     public void Dispose() => client.Dispose();
 }

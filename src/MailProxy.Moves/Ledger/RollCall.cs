@@ -53,7 +53,7 @@ internal sealed class RollCall(RetryingConsul consul)
             return [];
         }
 
-        var absent = ServingProxies.Behind(await _proxies.ReadAsync(cancellationToken), index, 0);
+        var absent = ServingProxies.Deaf(await _proxies.ReadAsync(cancellationToken), index);
         if (absent.Count == 0)
         {
             Volatile.Write(ref _reported, index);

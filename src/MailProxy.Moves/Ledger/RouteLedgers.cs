@@ -14,6 +14,8 @@ internal sealed class RouteLedgers(RetryingConsul consul) : IDisposable
     {
     }
 
+    public RetryingConsul Consul => consul;
+
     public SlotLedger Slots { get; } = new(consul);
 
     public PinLedger Pins { get; } = new(consul);

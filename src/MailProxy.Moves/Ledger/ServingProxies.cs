@@ -8,6 +8,9 @@ internal sealed class ServingProxies(RetryingConsul consul)
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan SchedulerLook = TimeSpan.FromSeconds(2);
 
+    // For a proxy to read a million pins.
+    private static readonly TimeSpan AllPinsTime = TimeSpan.FromMinutes(2);
+
     // The chart's job runs every minute. Kubernetes needs longer only if a whole machine is unreachable.
     private static readonly TimeSpan SchedulerTimeout = TimeSpan.FromMinutes(10);
 
@@ -68,8 +71,15 @@ internal sealed class ServingProxies(RetryingConsul consul)
     {
         var started = consul.Time.GetTimestamp();
         var hasAskedScheduler = false;
-        while (Behind(await ListAsync(cancellationToken), pins, slots) is { Count: > 0 } behind)
+        var hasRung = false;
+        while (await ListAsync(cancellationToken) is var serving && Behind(serving, pins, slots) is { Count: > 0 } behind)
         {
+            if (!hasRung && serving.Values.Any(reported => reported?.Heard is not null && reported.Applied < pins))
+            {
+                await consul.RunAsync(() => consul.RingAsync(consul.Keys.AllPinsBell, "", cancellationToken), cancellationToken);
+                (hasRung, patience) = (true, patience + AllPinsTime);
+            }
+
             var isLate = consul.Time.GetElapsedTime(started) >= patience;
             if (isLate && !hasAskedScheduler && await AwaitSchedulerAsync(_ => { }, cancellationToken))
             {
@@ -85,8 +95,12 @@ internal sealed class ServingProxies(RetryingConsul consul)
         }
     }
 
-    /// <summary>Lists the proxies that have not loaded the pins and the slot table up to these Consul indexes.</summary>
-    public static IReadOnlyList<string> Behind(IReadOnlyDictionary<string, ProxyDocument?> serving, ulong pins, ulong slots) =>
+    /// <summary>Lists the proxies that have got no change of a pin with this Consul index, or a later one.</summary>
+    public static IReadOnlyList<string> Deaf(IReadOnlyDictionary<string, ProxyDocument?> serving, ulong index) =>
+        NotReady(serving, node => serving[node] is { } reported && (reported.Heard ?? reported.Applied) >= index);
+
+    // Lists the proxies that have not loaded the pins and the slot table up to these Consul indexes.
+    private static IReadOnlyList<string> Behind(IReadOnlyDictionary<string, ProxyDocument?> serving, ulong pins, ulong slots) =>
         NotReady(serving, node => serving[node] is { } reported && reported.Applied >= pins && reported.Slots >= slots);
 
     private Task<Roster> ReadAsync(CancellationToken stop) => consul.RunAsync(() => Roster.ReadAsync(consul.Client, consul.Keys, stop), stop);

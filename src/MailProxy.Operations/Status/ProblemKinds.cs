@@ -179,7 +179,7 @@ internal static class ProblemKinds
         "routing_warns", Warning, "The routes need repair", "Users who depend on what is named here.", "Correct it in Consul.");
 
     public static ProblemKind ManyPins { get; } = new(
-        "many_pins", Warning, "There are very many pins", "Nobody yet. But each move sends all pins to every proxy.",
+        "many_pins", Warning, "There are very many pins", "Nobody yet. But they take much memory in Consul, and slow the start of proxies and commands.",
         "Put the homes into the directory, and run: mailproxy pins prune");
 
     public static ProblemKind NoRoute { get; } = new(

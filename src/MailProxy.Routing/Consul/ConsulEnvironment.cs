@@ -49,7 +49,7 @@ public static class ConsulEnvironment
             SessionNode = options.SessionNode,
             WaitTime = options.WaitTime,
             RequestTimeout = options.RequestTimeout,
-        };
+        }.WithMoreConnections(options.MoreConnections);
     }
 
     /// <summary>Says what is wrong with CONSUL_HTTP_SSL, or returns null if its value is valid.</summary>

@@ -15,6 +15,15 @@ internal sealed record ConsulKeys(string Prefix)
 
     public string Member(string node) => Members + node;
 
+    /// <summary>The keys by which commands call the attention of proxies that watch the pins in parts.</summary>
+    public string PinBells => $"{Moves}.pins/";
+
+    /// <summary>A write makes them read all pins again.</summary>
+    public string AllPinsBell => $"{PinBells}all";
+
+    /// <summary>Has the name of a pin that was written last. There are 256 such keys, so that commands seldom overwrite a name that is not yet read.</summary>
+    public string PinBell(string user) => PinBells + DigestOf(user)[..2];
+
     public string Move(string id) => Moves + id;
 
     public string Acks(string id) => $"{Moves}{id}/acks/";

@@ -88,6 +88,16 @@ public sealed class ConsulOptions
     // No setting. It carries the requests to an agent in this process, and must outlast being disposed. Null for sockets.
     internal HttpMessageHandler? Network { get; init; }
 
+    // No setting. Connections for a client's blocking queries, beside the usual ones.
+    internal int MoreConnections { get; private set; }
+
+    internal ConsulOptions WithMoreConnections(int count)
+    {
+        var copy = (ConsulOptions)MemberwiseClone();
+        copy.MoreConnections = count;
+        return copy;
+    }
+
     /// <summary>Returns the same settings with the token from another file.</summary>
     public ConsulOptions WithTokenFile(string file)
     {

@@ -12,15 +12,14 @@ internal static class DomainForm
     /// <param name="domain">The domain in lower case.</param>
     public static string? Other(string domain)
     {
-        var isAscii = Ascii.IsValid(domain);
-        if (isAscii && !domain.Contains("xn--", StringComparison.Ordinal))
+        if (!MayHaveOther(domain))
         {
             return null;
         }
 
         try
         {
-            return isAscii ? Mapping.GetUnicode(domain) : Mapping.GetAscii(domain);
+            return Ascii.IsValid(domain) ? Mapping.GetUnicode(domain) : Mapping.GetAscii(domain);
         }
         catch (ArgumentException)
         {
@@ -35,8 +34,7 @@ internal static class DomainForm
     public static string? OtherName(string name)
     {
         var at = name.LastIndexOf('@') + 1;
-        var domain = name[at..];
-        return Other(domain) is { } other && other != domain ? name[..at] + other : null;
+        return MayHaveOther(name.AsSpan(at)) && Other(name[at..]) is { } other && other != name[at..] ? name[..at] + other : null;
     }
 
     /// <summary>Makes each value available under both forms of the domain in its key (ASCII and Unicode). Existing values are never overwritten.</summary>
@@ -61,4 +59,6 @@ internal static class DomainForm
 
         return all ?? values;
     }
+
+    private static bool MayHaveOther(ReadOnlySpan<char> domain) => !Ascii.IsValid(domain) || domain.Contains("xn--", StringComparison.Ordinal);
 }

@@ -34,10 +34,10 @@ internal static class PinParser
         return TryParseJson(text, out pin, out problem);
     }
 
-    public static string WriteText(Pin pin) => Encoding.UTF8.GetString(Write(pin));
+    public static string WriteText(Pin pin) => IsPlain(pin) ? pin.Store : Encoding.UTF8.GetString(Write(pin));
 
     /// <summary>Writes only the store id if the pin has no other values, and JSON otherwise.</summary>
-    public static byte[] Write(Pin pin) => pin is { State: PinState.Active, Moving: null, Move: null, Server: null }
+    public static byte[] Write(Pin pin) => IsPlain(pin)
         ? Encoding.UTF8.GetBytes(pin.Store)
         : JsonSerializer.SerializeToUtf8Bytes(
             new PinDocument
@@ -49,6 +49,8 @@ internal static class PinParser
                 Server = pin.Server,
             },
             RoutingJson.Default.PinDocument);
+
+    private static bool IsPlain(Pin pin) => pin is { State: PinState.Active, Moving: null, Move: null, Server: null };
 
     private static bool TryParseJson(string text, out Pin? pin, out string? problem)
     {

@@ -96,7 +96,7 @@ internal sealed partial class KvHandler(AgentState state, bool refusesSpecialKey
                 isEmpty = answer.Entries.Count == 0;
                 return answer;
             },
-            t => t.Kind == TopicKind.Key && (isEmpty || t.Name.StartsWith(prefix, StringComparison.Ordinal)), blocking, request.Gone);
+            t => t.Kind == TopicKind.Key && (isEmpty || KvTable.Begins(t.Name, prefix)), blocking, request.Gone);
         List<KvPair> shown = [.. all.Where(e => request.Token.MayRead("key", e.Key))];
         return (shown, index, shown.Count != all.Count);
     }

@@ -92,10 +92,16 @@ internal sealed record KvTable
     /// </summary>
     public (IReadOnlyList<KvPair> Entries, ulong Index) List(string prefix)
     {
-        List<KvPair> found = [.. Entries.Values.Where(e => e.Key.StartsWith(prefix, StringComparison.Ordinal))];
+        List<KvPair> found = [.. Entries.Values.Where(e => Begins(e.Key, prefix))];
         var written = found.Count == 0 ? 0 : found.Max(e => e.ModifyIndex);
-        var deleted = Tombstones.Where(t => t.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(t => t.Value).DefaultIfEmpty(Reaped).Max();
+        var deleted = Tombstones.Where(t => Begins(t.Key, prefix)).Select(t => t.Value).DefaultIfEmpty(Reaped).Max();
         var index = Math.Max(written, deleted);
         return (found, index != 0 ? index : Math.Max(1, LastIndex));
     }
+
+    /// <summary>Consul compares octets, so a prefix may end with the first octet of a character. That one is still percent-encoded here.</summary>
+    public static bool Begins(string key, string prefix) => prefix is [.., '%', >= 'C' and <= 'F', _]
+        ? key.StartsWith(prefix[..^3], StringComparison.Ordinal)
+            && Uri.EscapeDataString(key[(prefix.Length - 3)..]).StartsWith(prefix[^3..], StringComparison.Ordinal)
+        : key.StartsWith(prefix, StringComparison.Ordinal);
 }

@@ -8,7 +8,7 @@ namespace MailProxy.Routing.Consul.Client;
 /// <summary>Creates the HTTP handler for an agent's address, which may be a TCP port or a unix socket. The handler never follows redirects.</summary>
 internal static class ConsulHandler
 {
-    // Consul accepts 200 connections from one IP address. This process uses far fewer, because other processes may connect from the same address.
+    // Consul accepts 200 connections from one IP address. This process uses fewer, because other processes may connect from the same address.
     private const int MaxConnections = 32;
 
     /// <exception cref="ConsulException">A file with certificates or keys cannot be used.</exception>
@@ -20,7 +20,8 @@ internal static class ConsulHandler
             UseProxy = false,
             UseCookies = false,
             AutomaticDecompression = System.Net.DecompressionMethods.GZip,
-            MaxConnectionsPerServer = MaxConnections,
+            MaxConnectionsPerServer = MaxConnections + options.MoreConnections,
+            MaxResponseDrainSize = 4_096,
             PooledConnectionLifetime = KeptConnections.GreatestAge,
             ConnectTimeout = TimeSpan.FromSeconds(5),
             ConnectCallback = new ConsulDialer().ConnectAsync,

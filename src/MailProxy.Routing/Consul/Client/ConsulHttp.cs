@@ -67,7 +67,7 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
             parameters.Add(string.Create(CultureInfo.InvariantCulture, $"index={query.Index}&wait={(long)query.Wait.TotalMilliseconds}ms"));
         }
 
-        return SendAsync(HttpMethod.Get, path, string.Join('&', parameters), null, cancellationToken);
+        return SendAsync(HttpMethod.Get, path, string.Join('&', parameters), null, query.IsIndexOnly, cancellationToken);
     }
 
     public void Dispose()
@@ -77,11 +77,15 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
     }
 
     /// <summary>Sends a write request, or a read request that does not wait for a change.</summary>
-    public async Task<ConsulReply> SendAsync(
-        HttpMethod method, string path, string parameters, ReadOnlyMemory<byte>? body, CancellationToken cancellationToken)
+    public Task<ConsulReply> SendAsync(HttpMethod method, string path, string parameters, ReadOnlyMemory<byte>? body, CancellationToken cancellationToken) =>
+        SendAsync(method, path, parameters, body, isIndexOnly: false, cancellationToken);
+
+    private async Task<ConsulReply> SendAsync(
+        HttpMethod method, string path, string parameters, ReadOnlyMemory<byte>? body, bool isIndexOnly, CancellationToken cancellationToken)
     {
         var what = $"{method} {Address}/v1/{path}";
         using var request = new HttpRequestMessage(method, "/v1/" + path + (parameters.Length == 0 ? "" : "?" + parameters));
+        request.Options.Set(ConsulRequestHandler.IsIndexOnly, isIndexOnly);
         if (body is { } content)
         {
             request.Content = new ReadOnlyMemoryContent(content);
@@ -109,7 +113,7 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
         {
             throw new ConsulException(
                 ConsulFault.Temporary,
-                $"{what}: the answer is larger than {ConsulRequestHandler.MaxAnswerBytes / 1024 / 1024} MiB. If these are pins, delete some (docs/pins.md)",
+                $"{what}: the answer is larger than {ConsulRequestHandler.LimitOf(parameters) / 1024 / 1024} MiB. If these are pins, delete some (docs/pins.md)",
                 0, e)
             {
                 IsTooLarge = true,
@@ -135,4 +139,8 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
 /// <param name="Consistent">
 /// True if the leader must confirm with the other Consul servers that it is still the leader before it answers. This costs a round trip between the servers.
 /// </param>
-public readonly record struct ConsulQuery(ulong Index = 0, TimeSpan Wait = default, bool Stale = false, bool Consistent = false);
+public readonly record struct ConsulQuery(ulong Index = 0, TimeSpan Wait = default, bool Stale = false, bool Consistent = false)
+{
+    /// <summary>True to leave the body of the answer unread.</summary>
+    internal bool IsIndexOnly { get; init; }
+}

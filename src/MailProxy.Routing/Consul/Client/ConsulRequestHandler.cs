@@ -11,10 +11,13 @@ namespace MailProxy.Routing.Consul.Client;
 /// </summary>
 internal sealed class ConsulRequestHandler(HttpMessageHandler network, ConsulOptions options, TimeProvider time) : DelegatingHandler(network)
 {
-    // 64 MiB is enough to list several hundred thousand pins. A pin is a Consul key that assigns one user to a store.
-    public const long MaxAnswerBytes = 64 * 1024 * 1024;
+    // A larger folder is read in parts. For that, the names of all its keys must fit into one answer.
+    private const long MaxAnswerBytes = 64 * 1024 * 1024;
+    private const long MaxNamesBytes = 256 * 1024 * 1024;
 
     private const string TokenHeader = "X-Consul-Token";
+
+    public static readonly HttpRequestOptionsKey<bool> IsIndexOnly = new(nameof(IsIndexOnly));
 
     private static readonly AsyncLocal<StrongBox<bool>?> Filtered = new();
 
@@ -25,6 +28,9 @@ internal sealed class ConsulRequestHandler(HttpMessageHandler network, ConsulOpt
     /// The caller needs no access to the answer's headers, which a package's client does not give.
     /// </summary>
     public static StrongBox<bool> WatchAclFilter() => Filtered.Value = new();
+
+    /// <summary>Returns the most bytes of an answer to a request with these parameters.</summary>
+    public static long LimitOf(string parameters) => parameters.StartsWith("keys", StringComparison.Ordinal) ? MaxNamesBytes : MaxAnswerBytes;
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -58,7 +64,13 @@ internal sealed class ConsulRequestHandler(HttpMessageHandler network, ConsulOpt
         var response = await base.SendAsync(request, stop);
         try
         {
-            await response.Content.LoadIntoBufferAsync(MaxAnswerBytes, stop);
+            if (response.IsSuccessStatusCode && request.Options.TryGetValue(IsIndexOnly, out var isIndexOnly) && isIndexOnly)
+            {
+                response.Content.Dispose();
+                response.Content = new ByteArrayContent([]);
+            }
+
+            await response.Content.LoadIntoBufferAsync(LimitOf(request.RequestUri!.Query.TrimStart('?')), stop);
             return response;
         }
         catch

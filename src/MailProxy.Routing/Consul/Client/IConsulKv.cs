@@ -47,4 +47,19 @@ public interface IConsulKv
 
     /// <summary>Deletes all keys below a prefix that ends with <c>/</c>.</summary>
     Task DeleteTreeAsync(string prefix, CancellationToken cancellationToken);
+
+    /// <summary>Reads the keys of a folder whose names have this beginning.</summary>
+    /// <param name="beginning">Each character is one octet of UTF-8. It must be fit for a URL's path.</param>
+    Task<ConsulAnswer<IReadOnlyList<KvPair>>> ReadPartAsync(string folder, string beginning, PartRead what, ConsulQuery query, CancellationToken stop);
+}
+
+public enum PartRead
+{
+    Pairs,
+
+    /// <summary>Only the key whose name is the beginning itself.</summary>
+    OwnKey,
+
+    /// <summary>No key, but the index. Consul begins to send the names, and is not heard out.</summary>
+    Index,
 }

@@ -45,6 +45,17 @@ internal sealed class KvEndpoint(ConsulHttp http, TxnEndpoint txn) : IConsulKv
         return new ConsulAnswer<bool>(hasKeys, reply.Index, hasKeys, reply.KnownLeader) { IsFiltered = reply.IsFiltered };
     }
 
+    public async Task<ConsulAnswer<IReadOnlyList<KvPair>>> ReadPartAsync(
+        string folder, string beginning, PartRead what, ConsulQuery query, CancellationToken stop)
+    {
+        var escaped = string.Concat(beginning.Select(octet => char.IsAsciiLetterOrDigit(octet) ? $"{octet}" : $"%{(int)octet:X2}"));
+        var flags = what switch { PartRead.Pairs => "recurse", PartRead.Index => "keys", _ => "" };
+        var reply = await http.ReadAsync(Path(Folder(folder)) + escaped, flags, query with { IsIndexOnly = what == PartRead.Index }, stop);
+        var found = reply.RequireOrNotFound();
+        var pairs = what == PartRead.Index ? null : found?.Json(ConsulJson.Default.ListKvPair);
+        return new(pairs ?? [], reply.Index, found is not null, reply.KnownLeader) { IsFiltered = reply.IsFiltered };
+    }
+
     public async Task PutAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
     {
         if (!await WriteAsync(new TxnKvOperation { Verb = "set", Key = key }, "", value, cancellationToken))

@@ -19,7 +19,7 @@ internal sealed class TxnEndpoint(ConsulHttp http, ConsulOptions options) : ICon
         foreach (var operation in operations)
         {
             // Refuse an invalid key here. Consul would accept it in a transaction, but nobody could read the key by URL afterwards.
-            if (ConsulKey.Problem(operation.Key) is { } problem)
+            if (operation.Verb != "get-tree" && ConsulKey.Problem(operation.Key) is { } problem)
             {
                 throw new ArgumentException(problem, nameof(operations));
             }

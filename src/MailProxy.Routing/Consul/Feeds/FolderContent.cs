@@ -12,6 +12,12 @@ internal sealed record FolderContent<T>(IReadOnlyDictionary<string, T> Values, I
 
     public IEnumerable<string> Names => Values.Keys.Concat(Unreadable.Keys);
 
+    public bool Has(string name) => Values.ContainsKey(name) || Unreadable.ContainsKey(name);
+
+    public bool IsSameAt(string name, FolderContent<T> other) =>
+        Values.TryGetValue(name, out var own) == other.Values.TryGetValue(name, out var theirs) && EqualityComparer<T>.Default.Equals(own, theirs)
+        && Unreadable.GetValueOrDefault(name) == other.Unreadable.GetValueOrDefault(name);
+
     /// <summary>Lists the keys whose values differ, and the keys that only one of the two folders has.</summary>
     public List<string> Differences(FolderContent<T> other)
     {

@@ -6,6 +6,8 @@ namespace MailProxy.Routing.Consul.Feeds;
 /// </summary>
 internal sealed class FolderMark(string name, FeedContext context)
 {
+    private const int Attempts = 5;
+
     private readonly string _key = new ConsulKeys(context.Prefix).Newest(name);
     private ulong _written;
 
@@ -22,13 +24,14 @@ internal sealed class FolderMark(string name, FeedContext context)
     {
         try
         {
-            if (index > _written && await ReadAsync(stop) is var pair && ValueOf(pair) < index)
+            // Another proxy may be faster, with a lower index.
+            for (var attempt = 0; attempt < Attempts && index > _written && await ReadAsync(stop) is var pair; attempt++)
             {
                 var value = Encoding.ASCII.GetBytes(index.ToString(CultureInfo.InvariantCulture));
-
-                // If another proxy is faster, the next call looks at what it has written.
-                await context.Consul.Kv.CasAsync(_key, value, pair?.ModifyIndex ?? 0, stop);
-                return;
+                if (ValueOf(pair) >= index || await context.Consul.Kv.CasAsync(_key, value, pair?.ModifyIndex ?? 0, stop))
+                {
+                    break;
+                }
             }
 
             _written = index;

@@ -13,6 +13,12 @@ internal sealed class FolderReader<T>(KvMap<T> map, string folder, ILogger logge
     private Dictionary<string, ulong> _warned = [];
     private volatile IReadOnlyList<string> _problems = [];
 
+    public IReadOnlyList<string> AllProblems
+    {
+        get => _problems;
+        set => _problems = value;
+    }
+
     /// <summary>Lists the keys that cannot be read, for /readyz.</summary>
     public IEnumerable<string> Problems
     {
@@ -31,7 +37,11 @@ internal sealed class FolderReader<T>(KvMap<T> map, string folder, ILogger logge
         !pair.Key.StartsWith(folder, StringComparison.Ordinal) || (pair.Key.EndsWith('/') && pair.Value is null or { Length: 0 })
             ? null : map.NameOf(pair.Key[folder.Length..]);
 
-    public FolderContent<T> Read(IReadOnlyList<KvPair> pairs, FolderContent<T> known)
+    /// <summary>True if the key is spelt as its name is.</summary>
+    public bool IsExact(KvPair pair) => NameOf(pair) is { } name && IsExact(pair, name);
+
+    /// <param name="isTaken">Returns true for a name that has a key besides these.</param>
+    public FolderContent<T> Read(IReadOnlyList<KvPair> pairs, FolderContent<T> known, Func<string, bool>? isTaken = null)
     {
         var values = new Dictionary<string, T>(pairs.Count, StringComparer.Ordinal);
         var unreadable = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -45,7 +55,7 @@ internal sealed class FolderReader<T>(KvMap<T> map, string folder, ILogger logge
                 continue;
             }
 
-            if (pair.Key.Length == folder.Length + name.Length && pair.Key.EndsWith(name, StringComparison.Ordinal))
+            if (IsExact(pair, name))
             {
                 Take(pair, name);
             }
@@ -59,7 +69,7 @@ internal sealed class FolderReader<T>(KvMap<T> map, string folder, ILogger logge
         {
             // Several keys can mean the same name, for example Alice and alice. Every proxy must then choose the same key. The key that is already in
             // normalized form (alice) wins. If there is no such key, the first one wins.
-            if (values.ContainsKey(name) || unreadable.ContainsKey(name))
+            if (values.ContainsKey(name) || unreadable.ContainsKey(name) || isTaken?.Invoke(name) == true)
             {
                 Tell(pair, $"there is also {folder}{name}, which is used instead", "it has no effect");
             }
@@ -105,4 +115,6 @@ internal sealed class FolderReader<T>(KvMap<T> map, string folder, ILogger logge
             }
         }
     }
+
+    private bool IsExact(KvPair pair, string name) => pair.Key.Length == folder.Length + name.Length && pair.Key.EndsWith(name, StringComparison.Ordinal);
 }

@@ -12,6 +12,9 @@ internal interface IFeed
 
     ViewParts Part { get; }
 
+    /// <summary>True while Consul is sending so much that it takes long.</summary>
+    bool IsLoading => false;
+
     /// <summary>
     /// Takes the routes that were saved before the restart. Consul's first answer is compared with these routes. Call this before <see cref="RunAsync"/>.
     /// </summary>
@@ -31,7 +34,7 @@ internal interface IFeed
     void Save(RoutingSnapshot saved);
 
     /// <summary>Asks Consul, and lists the keys that are in use although Consul lacks them. Thread-safe.</summary>
-    Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<LostKey>>([]);
+    Task<IEnumerable<LostKey>> FindLostAsync(CancellationToken cancellationToken) => Task.FromResult<IEnumerable<LostKey>>([]);
 
     /// <summary>
     /// Lists the feed's problems for /readyz. This list does not mention an outage of Consul, which <see cref="FeedProblems.Of(IReadOnlyList{IFeed}, string)"/>

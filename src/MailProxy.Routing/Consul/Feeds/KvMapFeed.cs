@@ -21,11 +21,15 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     private readonly BlockingWatch<IReadOnlyList<KvPair>> _watch;
     private readonly SharedFolder<T> _shared;
     private readonly RewindCheck _rewind;
+    private readonly LargeFolder _large;
+    private readonly PartedSource<T>? _parted;
     private SharedFolder<T>? _borrowed;
+    private PartsChange<T>? _change;
     private FolderContent<T> _known = FolderContent<T>.Empty;
     private (int Count, ulong Newest)? _taken;
     private bool _loaded;
     private ulong _applied;
+    private ulong _heard;
 
     public KvMapFeed(KvMap<T> map, FeedContext context)
     {
@@ -36,15 +40,19 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         _shared = new SharedFolder<T>(_folder, context.Loss);
         _rewind = new(map.Name, context, IsRouting ? new FolderMark(map.Name, context) : null);
         _reader = new FolderReader<T>(map, _folder, context.Logger);
+        _large = new(context.Consul, _folder);
+        _parted = Part == ViewParts.Pins ? new(map, _folder, context) : null;
         _watch = context.WatchRoutes(this);
     }
 
     public string Name => _map.Name;
 
-    // Each changed key brings the whole folder. A proxy reads a small folder at 4,000 keys a second, and still sees a change within a second.
+    // Each changed key brings the whole folder, or its part. A proxy reads a small folder at 4,000 keys a second, and still sees a change within a second.
     public TimeSpan Interval => TimeSpan.FromMilliseconds(Math.Min(650, _known.Values.Count / 4));
 
     public ViewParts Part => _map.Part;
+
+    public bool IsLoading => _parted?.IsLoading == true;
 
     public WatchStatus Status => _watch.Status;
 
@@ -58,6 +66,9 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     /// </summary>
     public ulong Applied => Volatile.Read(ref _applied);
 
+    /// <inheritdoc cref="Membership.ProxyDocument.Heard"/>
+    public ulong? Heard => Volatile.Read(ref _heard) is > 0 and var heard ? heard : null;
+
     private bool IsRouting => Part is ViewParts.Pins or ViewParts.Domains;
 
     public void Seed(RoutingSnapshot saved)
@@ -69,15 +80,17 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
             throw new InvalidDataException($"the {_map.Name} are missing");
         }
 
-        var values = new Dictionary<string, T>(StringComparer.Ordinal);
+        var values = new Dictionary<string, T>(texts?.Count ?? 0, StringComparer.Ordinal);
+        var parsed = new Dictionary<string, T>(StringComparer.Ordinal);
         foreach (var (name, text) in texts ?? [])
         {
-            if (text is null || _map.NameProblem(name) is not null || !_map.Parse(Encoding.UTF8.GetBytes(text), out var value, out _))
+            if (text is null || _map.NameProblem(name) is not null
+                || !(parsed.TryGetValue(text, out var value) || _map.Parse(Encoding.UTF8.GetBytes(text), out value, out _)))
             {
                 throw new InvalidDataException($"{PrintableText.Of(_folder + name)} is damaged");
             }
 
-            values[name] = value;
+            values[name] = parsed[text] = value;
         }
 
         _known = new FolderContent<T>(values, saved.Unreadable.GetValueOrDefault(_map.Name) ?? []);
@@ -91,7 +104,12 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         // The index is read first. A saved index that is newer than the saved values would look like a restore.
         saved.Indexes[_map.Name] = _rewind.Newest;
         var content = Volatile.Read(ref _known);
-        saved.Maps[_map.Name] = content.Values.ToDictionary(entry => entry.Key, entry => _map.Write(entry.Value));
+        var texts = saved.Maps[_map.Name] = new(content.Values.Count);
+        foreach (var (name, value) in content.Values)
+        {
+            texts[name] = _map.Write(value);
+        }
+
         saved.Unreadable[_map.Name] = content.Unreadable.ToDictionary();
     }
 
@@ -109,19 +127,94 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         _shared.Withdraw();
     }
 
-    public void FellBehind() => _shared.Withdraw();
+    public void FellBehind()
+    {
+        _parted?.IsLoading = false;
+        _shared.Withdraw();
+    }
 
-    public Task<ConsulAnswer<IReadOnlyList<KvPair>>> ReadAsync(ConsulQuery query, CancellationToken cancellationToken) =>
-        _context.Consul.Kv.ListAsync(_folder, query, cancellationToken);
+    /// <summary>If the folder is read in parts, the answer has no keys, and its index only counts the answers.</summary>
+    public async Task<ConsulAnswer<IReadOnlyList<KvPair>>> ReadAsync(ConsulQuery query, CancellationToken cancellationToken)
+    {
+        _change = null;
+        if (_parted is null)
+        {
+            return await _context.Consul.Kv.ListAsync(_folder, query, cancellationToken);
+        }
+
+        try
+        {
+            _change = query.Index == 0 ? await _parted.ReadAllAsync(_known, cancellationToken)
+                : _parted.Heard is null ? null : await _parted.ReadChangesAsync(_known, cancellationToken);
+            return _change is null ? await _context.Consul.Kv.ListAsync(_folder, query, cancellationToken) : new([], query.Index + 1);
+        }
+        catch (ConsulException failure) when (_parted.TryListFirst(failure, _loaded) && failure.IsTooLarge)
+        {
+            _parted.IsLoading = true;
+            var answer = await ReadAsync(default, cancellationToken);
+            return _change is null ? answer : answer with { Index = query.Index + 1 };
+        }
+    }
 
     public async ValueTask<WatchVerdict> TakeAsync(ConsulAnswer<IReadOnlyList<KvPair>> answer, CancellationToken cancellationToken)
     {
-        if (answer.IsFiltered)
+        var verdict = await (_change is { } change ? TakePartsAsync(change, cancellationToken) : TakeWholeAsync(_large.Whole(answer), cancellationToken));
+        _change = null;
+        _parted?.IsLoading = false;
+        return verdict == WatchVerdict.Believed && _parted?.IsOutgrown(_known.Values.Count) == true ? WatchVerdict.BelievedOnce : verdict;
+    }
+
+    public async Task<IEnumerable<LostKey>> FindLostAsync(CancellationToken cancellationToken)
+    {
+        var known = Volatile.Read(ref _known);
+        var lost = known.Values.Keys.ToHashSet(StringComparer.Ordinal);
+        var reader = new FolderReader<T>(_map, _folder, NullLogger.Instance);
+        await _large.ReadAsync(isLarge: lost.Count > FolderPlan.LargestPart, Take, cancellationToken);
+        return lost.Select(name => new LostKey(_folder + name, Encoding.UTF8.GetBytes(_map.Write(known.Values[name]))));
+
+        void Take(IReadOnlyList<KvPair> pairs)
         {
-            throw new ConsulException(
-                ConsulFault.Denied, $"the token may not read all of {_folder}: its policy needs key_prefix \"{_folder}\" {{ policy = \"read\" }}");
+            var read = reader.Read(pairs, known);
+            lost.ExceptWith(read.Names.Where(name => !IsOverwritten(name, known, read)));
+        }
+    }
+
+    private async ValueTask<WatchVerdict> TakePartsAsync(PartsChange<T> change, CancellationToken stop)
+    {
+        if (_parted!.Heard is not { } heard)
+        {
+            return WatchVerdict.BelievedOnce;
         }
 
+        var (next, changed) = (change.Next, change.Changed);
+        _rewind.See(change.HasGoneBack || change.Oldest <= _rewind.Newest ? 0 : heard);
+        var lost = Unexpected(changed.Where(name => _known.Has(name) && !next.Has(name)));
+        if (lost.Count == 0)
+        {
+            _guard.Reset();
+        }
+
+        if ((lost.Count > 0 && !await _guard.BelievesAsync(ProbeKey(lost), lost.Count, nothingLeft: false, stop))
+            || (changed.Exists(name => IsOverwritten(name, _known, next)) && !await _guard.BelievesChangeAsync(stop)))
+        {
+            return WatchVerdict.Doubted;
+        }
+
+        // Parts arrive in any order, so an old key alone does not prove a restore.
+        var isOlder = changed.Count > 0 && await _rewind.CheckAsync(hasChanged: true, [], stop);
+        _reader.AllProblems = change.Problems;
+        Share(next, heard);
+        Publish(next, changed);
+        _rewind.Take(change.Newest, isOlder);
+        _taken = (-1, change.Newest);
+        Volatile.Write(ref _applied, _parted.Complete);
+        Volatile.Write(ref _heard, heard);
+        await _rewind.MarkAsync(stop);
+        return isOlder ? WatchVerdict.BelievedOnce : WatchVerdict.Believed;
+    }
+
+    private async ValueTask<WatchVerdict> TakeWholeAsync(ConsulAnswer<IReadOnlyList<KvPair>> answer, CancellationToken cancellationToken)
+    {
         _rewind.See(answer.Index);
         var nothingLeft = answer.Value.Count == 0;
         var lost = Lost(answer.Value);
@@ -161,20 +254,9 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
             Volatile.Write(ref _applied, Math.Max(answer.Index, content.Newest));
         }
 
+        Volatile.Write(ref _heard, 0);
         await _rewind.MarkAsync(cancellationToken);
         return WatchVerdict.Believed;
-    }
-
-    public async Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken cancellationToken)
-    {
-        var (known, pairs) = (Volatile.Read(ref _known), (await ReadAsync(default, cancellationToken)).Value);
-        var present = pairs.Select(_reader.NameOf).ToHashSet(StringComparer.Ordinal);
-        var read = new FolderReader<T>(_map, _folder, NullLogger.Instance).Read(pairs, known);
-        return
-        [
-            .. known.Values.Where(entry => !present.Contains(entry.Key) || IsOverwritten(entry.Key, known, read))
-                .Select(entry => new LostKey(_folder + entry.Key, Encoding.UTF8.GetBytes(_map.Write(entry.Value)))),
-        ];
     }
 
     // Several spellings of a key may have one name. The newest of them is the one that has changed.
@@ -225,13 +307,13 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     private List<string> Lost(IReadOnlyList<KvPair> pairs)
     {
         var present = pairs.Select(_reader.NameOf).ToHashSet(StringComparer.Ordinal);
-
-        // A pin that this proxy has just found needless was removed on purpose.
-        return [.. _known.Names.Where(name => !present.Contains(name) && !(Part == ViewParts.Pins && _context.Router.Homes.Has(name)))
-            .Select(name => _folder + name)];
+        return Unexpected(_known.Names.Where(name => !present.Contains(name)));
     }
+
+    // A pin that this proxy has just found needless was removed on purpose.
+    private List<string> Unexpected(IEnumerable<string> gone) => [.. gone.Where(name => !(Part == ViewParts.Pins && _context.Router.Homes.Has(name)))];
 
     // Chooses one of the keys that have disappeared. DisappearanceGuard tries to read it, to test the token's rights. Some keys can be written in a transaction
     // but not read by URL, and these are skipped.
-    private string ProbeKey(List<string> lost) => lost.Find(key => ConsulKey.Problem(key) is null) ?? _folder + ProbeName;
+    private string ProbeKey(List<string> lost) => _folder + (lost.Find(name => ConsulKey.Problem(_folder + name) is null) ?? ProbeName);
 }

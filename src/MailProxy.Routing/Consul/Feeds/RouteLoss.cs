@@ -81,15 +81,15 @@ internal sealed class RouteLoss(IConsulKv kv, ConsulKeys keys, Func<IReadOnlyLis
     }
 
     /// <summary>Lists the keys that this proxy uses, and that Consul lacks or has with another value.</summary>
-    public async Task<IReadOnlyList<LostKey>> FindAsync(CancellationToken stop) =>
-        [.. (await Task.WhenAll(feeds().Select(feed => feed.FindLostAsync(stop)))).SelectMany(lost => lost)];
+    public async Task<IEnumerable<LostKey>> FindAsync(CancellationToken stop) =>
+        (await Task.WhenAll(feeds().Select(feed => feed.FindLostAsync(stop)))).SelectMany(lost => lost);
 
     public Task<ConsulAnswer<KvPair?>> ReadAsync(ConsulQuery query, CancellationToken cancellationToken) => kv.GetAsync(keys.Origin, query, cancellationToken);
 
     public async ValueTask<WatchVerdict> TakeAsync(ConsulAnswer<KvPair?> answer, CancellationToken cancellationToken)
     {
         var (present, known) = (Meet(answer.Value), Mark);
-        if (known is not null && known != present && (await FindAsync(cancellationToken)).Count > 0)
+        if (known is not null && known != present && (await FindAsync(cancellationToken)).Any())
         {
             lock (_gate)
             {

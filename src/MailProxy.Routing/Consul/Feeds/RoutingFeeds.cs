@@ -13,7 +13,7 @@ internal static class RoutingFeeds
             Pins = DomainForm.WithOtherNames(pins.Values, pins.Unreadable, pin => pin.Move is not null),
             UnreadablePins = DomainForm.WithOtherNames(pins.Unreadable, pins.Unreadable)
         },
-        users => new RouteChange([.. users, .. users.Select(DomainForm.OtherName).OfType<string>()]));
+        users => new RouteChange(users.Concat(users.Select(DomainForm.OtherName).OfType<string>()).ToHashSet(StringComparer.Ordinal)));
 
     private static readonly KvMap<string> Domains = new(
         "domains", "domains", Plain, DomainProblem, TryParseStoreId, store => store, KeepsLastGood: true, ViewParts.Domains,
@@ -21,7 +21,7 @@ internal static class RoutingFeeds
         {
             Domains = DomainForm.WithOtherNames(domains.Values, domains.Unreadable),
             UnreadableDomains = DomainForm.WithOtherNames(domains.Unreadable, domains.Unreadable)
-        }, _ => RouteChange.Anybody);
+        }, RouteChange.OfDomains);
 
     private static readonly KvMap<StoreState> OperatorStates = new(
         "stores", "stores", ConsulKey.Trimmed, StoreId.Problem, OperatorStateParser.TryParse, OperatorStateParser.Write, KeepsLastGood: true, ViewParts.OperatorStates,

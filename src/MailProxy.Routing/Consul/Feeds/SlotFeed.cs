@@ -120,7 +120,7 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
         return WatchVerdict.Believed;
     }
 
-    public async Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken cancellationToken) =>
+    public async Task<IEnumerable<LostKey>> FindLostAsync(CancellationToken cancellationToken) =>
         Volatile.Read(ref _known) is { } table && (await ReadAsync(default(ConsulQuery), cancellationToken)).Value is var pair
         && (pair is null || IsOverwritten(pair))
             ? [new(_key, SlotTableParser.Write(table))] : [];

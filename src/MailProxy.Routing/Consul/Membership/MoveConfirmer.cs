@@ -13,6 +13,7 @@ internal sealed class MoveConfirmer : IAsyncDisposable
 
     private readonly Channel<bool> _signals = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly BackgroundLoop _loop = new();
+    private readonly Lock _gate = new();
     private readonly HashSet<string> _confirmed = new(StringComparer.Ordinal);
     private readonly IConsulClient _consul;
     private readonly ConsulKeys _keys;
@@ -42,18 +43,25 @@ internal sealed class MoveConfirmer : IAsyncDisposable
         await _loop.DisposeAsync();
     }
 
-    private static Dictionary<string, string> HeldByMoves(IReadOnlyDictionary<string, Pin> pins) =>
+    private static Dictionary<string, string> HeldByMoves(IEnumerable<KeyValuePair<string, Pin>> pins) =>
         pins.Where(pin => pin.Value is { State: PinState.Held, Move: not null }).ToDictionary(pin => pin.Key, pin => pin.Value.Move!, StringComparer.Ordinal);
 
     private void OnChanged(RouteChange change)
     {
-        if (change.Users is { Count: 0 })
+        if (change.Users is { Count: 0 } || change.Domains is not null)
         {
-            // This change concerns only stores, and not users. So it cannot have put a user on hold.
+            // This change concerns no pin, so it cannot have put a user on hold.
             return;
         }
 
-        _pending = HeldByMoves(_router.View.Pins);
+        lock (_gate)
+        {
+            var pins = _router.View.Pins;
+            _pending = HeldByMoves(change.Users is { } users
+                ? users.Union(_pending.Keys).Where(pins.ContainsKey).Select(user => KeyValuePair.Create(user, pins[user]))
+                : pins);
+        }
+
         _signals.Writer.TryWrite(true);
     }
 

@@ -28,6 +28,12 @@ internal sealed record ProxyDocument
     /// <summary>True for a node without listeners for users, such as an operations node. Otherwise null.</summary>
     public bool? ServesNobody { get; init; }
 
+    /// <summary>
+    /// Null unless the proxy watches the pins in parts. Then it is the index of the newest change that it has, while it may still lack an older one.
+    /// <see cref="Applied"/> then advances only when a command asks by <see cref="ConsulKeys.AllPinsBell"/>.
+    /// </summary>
+    public ulong? Heard { get; init; }
+
     /// <summary>The setting <c>Node:Group</c>, or null.</summary>
     public string? Group { get; init; }
 

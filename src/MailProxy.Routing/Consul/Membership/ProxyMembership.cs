@@ -143,6 +143,7 @@ internal sealed class ProxyMembership(
                 Version = options.Version,
                 Started = _started,
                 Applied = routes.Pins,
+                Heard = routes.Heard,
                 Slots = routes.Slots,
                 SlotCount = routes.SlotCount,
                 Reach = reach,
@@ -252,4 +253,5 @@ internal sealed class ProxyMembership(
 /// <summary>The versions of the routes that a proxy uses.</summary>
 /// <param name="Slots">The ModifyIndex of the slot table, or 0 if there is no table.</param>
 /// <param name="SlotCount">The number of slots in the slot table, or null if there is no table.</param>
-internal sealed record AppliedRoutes(ulong Pins, ulong Slots, int? SlotCount);
+/// <param name="Heard">See <see cref="ProxyDocument.Heard"/>.</param>
+internal sealed record AppliedRoutes(ulong Pins, ulong Slots, int? SlotCount, ulong? Heard = null);

@@ -2,7 +2,7 @@ namespace MailProxy.Routing.Consul.Snapshot;
 
 internal sealed class RoutingSnapshotFile(string path)
 {
-    // A larger file cannot be a routing snapshot: even 50,000 users with a pin (a route of their own) need only 3 MB.
+    // A larger file cannot be a routing snapshot: a million pins need about 50 MB.
     private const long LengthLimit = 256 * 1024 * 1024;
 
     public string Path => path;

@@ -138,7 +138,7 @@ internal sealed class RoutingSnapshotWriter(
                 feed.Seed(saved);
             }
 
-            _seed = saved;
+            _seed = saved with { Maps = [] };
         }
         catch (Exception exception) when (exception is InvalidDataException or OutOfMemoryException)
         {
@@ -201,7 +201,7 @@ internal sealed class RoutingSnapshotWriter(
 
         try
         {
-            await router.Ready.WaitAsync(keep.After, time, cancellationToken);
+            await RoutingReadiness.WaitAsync(router.Ready, () => feeds.Any(feed => feed.IsLoading), keep.After, time, cancellationToken);
         }
         catch (TimeoutException) when (router.IsSuspended)
         {

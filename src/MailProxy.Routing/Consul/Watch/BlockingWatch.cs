@@ -71,7 +71,7 @@ internal sealed class BlockingWatch<T>(IWatchSource<T> source, WatchOptions opti
                 source.FellBehind();
             }
 
-            _index = verdict == WatchVerdict.Doubted ? 0 : Next(asked, answer.Index, time.GetElapsedTime(started));
+            _index = verdict != WatchVerdict.Believed ? 0 : Next(asked, answer.Index, time.GetElapsedTime(started));
             _backoff.Reset();
             var outage = Status.Succeeded();
             if (Status.LoadFailure is not null)
@@ -169,6 +169,9 @@ internal sealed class BlockingWatch<T>(IWatchSource<T> source, WatchOptions opti
 internal enum WatchVerdict
 {
     Believed,
+
+    /// <summary>The answer is used, and the next query has no index.</summary>
+    BelievedOnce,
 
     /// <summary>The answer is not used. The ACL token may lack a permission, or the Consul server may be new and empty. The data is soon read again.</summary>
     Doubted,

@@ -24,6 +24,12 @@ internal sealed record WatchOptions
     /// </summary>
     public TimeSpan MaxEarlyPause { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>With more pins than this, they are watched in parts. That ends below three quarters of it.</summary>
+    public int PartsAbove { get; init; } = 2 * ProxyPins.Announced;
+
+    /// <summary>How often the pins are read that no watch of a part covers.</summary>
+    public TimeSpan ReadGapsEvery { get; init; } = TimeSpan.FromSeconds(45);
+
     /// <summary>The pause before the next query if Consul's last answer was doubtful, for example because many keys had suddenly disappeared.</summary>
     public TimeSpan DoubtInterval { get; init; } = TimeSpan.FromSeconds(1);
 }

@@ -100,6 +100,9 @@ internal sealed class SimulatedConsulClient(SimulatedConsul consul, SimulatedPro
         return new([], 1);
     }
 
+    public Task<ConsulAnswer<IReadOnlyList<KvPair>>> ReadPartAsync(string folder, string beginning, PartRead what, ConsulQuery query, CancellationToken stop) =>
+        throw new NotSupportedException();
+
     public Task<ConsulAnswer<bool>> LookAtFolderAsync(string prefix, CancellationToken cancellationToken) => throw new NotSupportedException();
 
     public Task<bool> AcquireAsync(string key, ReadOnlyMemory<byte> value, string session, CancellationToken cancellationToken) =>
