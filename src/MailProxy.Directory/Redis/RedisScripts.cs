@@ -14,7 +14,7 @@ namespace MailProxy.Directory.Redis;
 internal static class RedisScripts
 {
     /// <summary>
-    /// Adds or renews a session. Returns 0 on success, 1 if the user has too many sessions, and 2 if the user has too many from the client's IP address.
+    /// Adds a session. Returns 0 on success, 1 if the user has too many sessions, and 2 if the user has too many from the client's IP address.
     /// </summary>
     /// <remarks>
     /// KEYS: (1) all sessions of the user, (2) the user's sessions from the client's IP address. ARGV: (1) the session, (2) its lifetime if it is not renewed,
@@ -34,6 +34,18 @@ internal static class RedisScripts
         for i = 1, keys do
           redis.call('ZADD', KEYS[i], now + ARGV[2], ARGV[1])
           redis.call('PEXPIRE', KEYS[i], ARGV[2])
+        end
+        return 0
+        """;
+
+    /// <summary>Renews sessions, or adds them without a limit.</summary>
+    /// <remarks>KEYS: lists of sessions. ARGV: the lifetime, and then one session for each key.</remarks>
+    public const string Renew = """
+        local time = redis.call('TIME')
+        local ends = time[1] * 1000 + math.floor(time[2] / 1000) + ARGV[1]
+        for i = 1, #KEYS do
+          redis.call('ZADD', KEYS[i], ends, ARGV[i + 1])
+          redis.call('PEXPIRE', KEYS[i], ARGV[1])
         end
         return 0
         """;

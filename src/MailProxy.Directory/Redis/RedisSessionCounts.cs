@@ -12,7 +12,7 @@ public sealed class RedisSessionCounts : IAsyncDisposable
     // The time between two renewals. A session expires only if three renewals in a row fail.
     private static readonly TimeSpan SweepPeriod = Lease / 3;
 
-    // Sessions are renewed in batches of at most this size, so that a login's request to Redis does not wait behind all the renewals.
+    // One script renews at most this many sessions, so that a login's request to Redis does not wait behind all the renewals.
     private const int Batch = 256;
 
     private readonly Lock _gate = new();
@@ -91,6 +91,22 @@ public sealed class RedisSessionCounts : IAsyncDisposable
             RedisAnswers.IsCap).AsTask();
     }
 
+    private Task<RedisResult?> RenewAsync(ulong[] sessions)
+    {
+        lock (_gate)
+        {
+            var members = (
+                from session in sessions
+                where _live.ContainsKey(session)
+                from key in new RedisKey?[] { _live[session].User, _live[session].From }
+                where key is not null
+                select (Key: key.Value, Session: (RedisValue)TextOf(session))).ToList();
+            return _link.AskAsync(
+                RedisScripts.Renew, [.. members.Select(member => member.Key)], [(long)Lease.TotalMilliseconds, .. members.Select(member => member.Session)],
+                RedisAnswers.IsNumber).AsTask();
+        }
+    }
+
     private void SweepSoon()
     {
         try
@@ -133,25 +149,7 @@ public sealed class RedisSessionCounts : IAsyncDisposable
 
         foreach (var batch in sessions.Chunk(Batch))
         {
-            var renewing = new List<Task<RedisResult?>>(batch.Length);
-            lock (_gate)
-            {
-                foreach (var session in batch)
-                {
-                    if (_live.TryGetValue(session, out var keys))
-                    {
-                        renewing.Add(SendAsync(session, keys, 0, 0));
-                    }
-                }
-            }
-
-            var isLost = false;
-            foreach (var one in renewing)
-            {
-                isLost |= await one is null;
-            }
-
-            if (isLost || _loop.IsStopping)
+            if (await RenewAsync(batch) is null || _loop.IsStopping)
             {
                 return;
             }

@@ -12,6 +12,9 @@ public sealed class AccountWatch(
     // Few questions run at once, so that logins find the directory's connections free.
     private const int AtOnce = 4;
 
+    // With more questions a second, more run at once. This is enough for answers that take 40 ms.
+    private const int PerSecondForEach = 25;
+
     // A changed setting takes effect within this time.
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(1);
@@ -48,9 +51,10 @@ public sealed class AccountWatch(
         var users = sessions.SelectMany(entry => new[] { entry.Context.User, entry.Context.Master }).OfType<string>().Concat(checksAll ? requests() : [])
             .Distinct().ToList();
         var (began, asked) = (time.GetTimestamp(), 0);
-        foreach (var some in users.Chunk(Math.Min(AtOnce, Limits.AccountChecksPerSecond)))
+        var perSecond = Limits.AccountChecksPerSecond ?? RateFor(users.Count, Period);
+        foreach (var some in users.Chunk(Math.Min(Math.Max(AtOnce, perSecond / PerSecondForEach), perSecond)))
         {
-            if (TimeSpan.FromSeconds((double)asked / Limits.AccountChecksPerSecond) - time.GetElapsedTime(began) is var early && early > TimeSpan.Zero)
+            if (TimeSpan.FromSeconds((double)asked / perSecond) - time.GetElapsedTime(began) is var early && early > TimeSpan.Zero)
             {
                 await Task.Delay(early, time, stop);
             }
@@ -60,6 +64,9 @@ public sealed class AccountWatch(
             await Task.WhenAll(some.Select(user => CheckAsync(user, [.. byMaster[user]], stop)));
         }
     }
+
+    /// <summary>The questions a second with which a round ends after four fifths of its period.</summary>
+    internal static int RateFor(int users, TimeSpan period) => (int)Math.Clamp(Math.Ceiling(users / (0.8 * period.TotalSeconds)), 100, 10_000);
 
     private bool IsOld(SessionEntry entry) => Limits.SessionAge > TimeSpan.Zero && entry.Context.Elapsed >= Limits.SessionAge;
 

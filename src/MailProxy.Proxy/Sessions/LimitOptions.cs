@@ -153,9 +153,12 @@ public sealed class LimitOptions
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00")]
     public TimeSpan AccountCheck { get; set; } = TimeSpan.FromMinutes(15);
 
-    /// <summary>Maximum number of these questions per second. With more users than fit into AccountCheck, a round takes longer.</summary>
+    /// <summary>
+    /// Maximum number of these questions per second. With more users than fit into AccountCheck, a round takes longer. Empty: as many as the round needs,
+    /// from 100 to 10,000.
+    /// </summary>
     [Range(1, 10_000)]
-    public int AccountChecksPerSecond { get; set; } = 100;
+    public int? AccountChecksPerSecond { get; set; }
 
     /// <summary>
     /// A session ends with a goodbye after about this time, so that its password or token is checked again. It does not end while the directory is down.

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using MailProxy.Proxy.Login.Route;
 
 namespace MailProxy.Proxy.Splice;
@@ -10,6 +12,8 @@ internal sealed class SessionRegistry : IDisposable
 {
     // Each user's first session. It links to the user's other sessions, because a separate list for each user would need more memory than a session does.
     private readonly Dictionary<string, LiveSession> _byUser = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HashSet<LiveSession>> _byMaster = new(StringComparer.Ordinal);
+    private readonly Dictionary<SessionTarget, int> _countByTarget = [];
     private readonly Lock _gate = new();
     private readonly IRouter _router;
     private int _count;
@@ -42,11 +46,16 @@ internal sealed class SessionRegistry : IDisposable
         var user = session.Context.User!;
         lock (_gate)
         {
-            ref var first = ref System.Runtime.InteropServices.CollectionsMarshal.GetValueRefOrAddDefault(_byUser, user, out _);
+            ref var first = ref CollectionsMarshal.GetValueRefOrAddDefault(_byUser, user, out _);
             session.Next = first;
             first = session;
             _count++;
             _uncounted += session.IsCounted ? 0 : 1;
+            CollectionsMarshal.GetValueRefOrAddDefault(_countByTarget, SessionTarget.Of(session), out _)++;
+            if (session.Context.Master is { } master)
+            {
+                (CollectionsMarshal.GetValueRefOrAddDefault(_byMaster, master, out _) ??= []).Add(session);
+            }
         }
 
         if (HasMoved(session, out _))
@@ -122,6 +131,23 @@ internal sealed class SessionRegistry : IDisposable
         }
     }
 
+    /// <summary>Returns the sessions in which this user has logged in as another.</summary>
+    public IReadOnlyList<LiveSession> OfMaster(string master)
+    {
+        lock (_gate)
+        {
+            return [.. _byMaster.GetValueOrDefault(master) ?? []];
+        }
+    }
+
+    public IReadOnlyList<KeyValuePair<SessionTarget, int>> Counts()
+    {
+        lock (_gate)
+        {
+            return [.. _countByTarget];
+        }
+    }
+
     /// <summary>Returns the sessions at this store that began while the store had only one server. Such sessions are called uncounted.</summary>
     public IEnumerable<UncountedUse> UncountedUsersOf(string store)
     {
@@ -151,6 +177,16 @@ internal sealed class SessionRegistry : IDisposable
     {
         _count--;
         _uncounted -= session.IsCounted ? 0 : 1;
+        var target = SessionTarget.Of(session);
+        if (--CollectionsMarshal.GetValueRefOrAddDefault(_countByTarget, target, out _) == 0)
+        {
+            _countByTarget.Remove(target);
+        }
+
+        if (session.Context.Master is { } master && _byMaster[master].Remove(session) && _byMaster[master].Count == 0)
+        {
+            _byMaster.Remove(master);
+        }
     }
 
     // Runs without the lock, so that logins need not wait. Finding the routes of all users takes long on a full node.
@@ -169,24 +205,19 @@ internal sealed class SessionRegistry : IDisposable
     }
 
     // Returns the sessions that a change of the routes could affect. Sessions that begin later check their route themselves.
-    private IReadOnlyList<LiveSession> SessionsOf(RouteChange change)
+    private List<LiveSession> SessionsOf(RouteChange change)
     {
-        if (change.Users is null && change.Store is null)
-        {
-            return Snapshot(user: null);
-        }
-
         var named = new List<LiveSession>();
         lock (_gate)
         {
-            if (change.Users is not { } users)
+            if (change.Store is not null)
             {
                 // Compare the place (the number of the user's group) first. This is faster than comparing the store id: with 100,000 sessions, reading that id
                 // usually causes a CPU cache miss.
                 return Find(session => change.ConcernsPlace(session.Place) && session.StoreId == change.Store);
             }
 
-            foreach (var user in users)
+            foreach (var user in change.Users ?? _byUser.Keys.Where(change.Concerns))
             {
                 AddFrom(_byUser.GetValueOrDefault(user), named);
             }
@@ -228,4 +259,19 @@ internal sealed class SessionRegistry : IDisposable
         decision = _router.Route(session.Context.User!, session.Context.DirectoryHome);
         return RouteDrift.HasMoved(decision, session.Context.Route!);
     }
+}
+
+/// <summary>Where a session was sent.</summary>
+/// <param name="Server">Null unless the store had several servers then.</param>
+/// <param name="OnlyServer">Null unless it had one with a name.</param>
+internal readonly record struct SessionTarget(string Store, string? Server, string? OnlyServer, StoreHealth Health)
+{
+    public static SessionTarget Of(LiveSession session)
+    {
+        var store = session.Context.Route!.Store!;
+        return new(store.Id, store.Server, store.OnlyServer, store.Health);
+    }
+
+    // This is computed twice for each login.
+    public override int GetHashCode() => RuntimeHelpers.GetHashCode(Health);
 }

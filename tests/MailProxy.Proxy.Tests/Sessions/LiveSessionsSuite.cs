@@ -60,6 +60,7 @@ public abstract class LiveSessionsSuite(RigTransport on)
         await client.ExpectAsync($"\\* BYE [UNAVAILABLE] {Farewell}");
         await client.ExpectEndAsync();
         await PageAsync(rig, page => page.Total == 0);
+        Assert.Empty(rig.Node.Sessions.ByStore());
         var again = await rig.ConnectAgainAsync();
         await again.ExpectAsync("* OK *");
     }

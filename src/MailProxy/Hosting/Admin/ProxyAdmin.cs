@@ -50,7 +50,7 @@ internal sealed class ProxyAdmin(
 
     public AdminSessionPage Sessions(string? user, string? after, int limit, AdminSessionFilter filter)
     {
-        var page = core.Proxy.Sessions.Page(user, after, limit, filter.IsEmpty ? null : session => filter.Matches(Describe(session)));
+        var page = core.Proxy.Sessions.Page(user, after, limit, filter.IsEmpty ? null : new Filter(filter));
         var requests = http.Requests(user).Where(filter.Matches).ToList();
         var last = page.Next is null ? requests.Take(LiveSessions.PageLimit) : [];
         return new AdminSessionPage(Name, [.. page.Sessions.Select(Describe), .. last], page.Total + requests.Count, page.Next);
@@ -149,4 +149,9 @@ internal sealed class ProxyAdmin(
     private static AdminSession Describe(SessionListing session) => new(
         session.Id, session.Protocol, session.Phase, Math.Round(session.Age.TotalSeconds, 3), session.Client, session.User, session.Store, session.Why,
         session.Tls, session.BytesIn, session.BytesOut, session.Messages, session.IsEnding);
+
+    private sealed record Filter(AdminSessionFilter Wanted) : SessionFilter
+    {
+        public override bool Matches(SessionListing session) => Wanted.Matches(Describe(session));
+    }
 }
