@@ -92,12 +92,12 @@ internal sealed class Doveadm(HttpClient http, string store, IReadOnlyList<strin
     /// <summary>Returns null if Dovecot does not tell.</summary>
     public async Task<int?> CountScriptsAsync(string user, CancellationToken stop) => (await ListScriptsAsync(user, stop))?.Count;
 
-    /// <summary>Counts the line feeds in a message's file, whatever size its name claims. Returns null if Dovecot does not tell.</summary>
+    /// <summary>Counts the lines in a message's file, whatever size its name claims. Returns null if Dovecot does not tell.</summary>
     public async Task<long?> CountLinesAsync(string user, Folder folder, uint uid, CancellationToken stop)
     {
         var query = new JsonArray("mailbox", folder.UnicodeName, "uid", $"{uid}");
         var answer = await RunAsync("fetch", new() { ["user"] = user, ["field"] = new JsonArray("text"), ["query"] = query }, stop);
-        return answer.Rows is JsonArray and [{ } row] ? $"{row["text"]}".AsSpan().Count('\n') : null;
+        return answer.Rows is JsonArray and [{ } row] ? MaildirSizes.LinesOf($"{row["text"]}") : null;
     }
 
     /// <summary>Returns the texts of the Sieve scripts, or null if Dovecot does not tell.</summary>

@@ -22,7 +22,7 @@ internal static partial class MaildirSizes
     }
 
     /// <summary>True unless the message that has just been read is shown to be all of a file of this size.</summary>
-    /// <param name="countLines">Counts the line feeds of the file itself. Returns null if the store has no way to.</param>
+    /// <param name="countLines">Gives <see cref="LinesOf"/> the file itself. Returns null if the store has no way to.</param>
     public static async ValueTask<bool> IsCutOffAsync(uint fileSize, DigestStream read, Func<Task<long?>> countLines)
     {
         if (fileSize > read.Octets)
@@ -38,6 +38,9 @@ internal static partial class MaildirSizes
         // The file may have both kinds of line ends. The sizes do not tell that from a cut after a line.
         return !read.EndsLine || await countLines() != read.Lines;
     }
+
+    /// <summary>A last line without its end counts too, or a cut just before it would pass.</summary>
+    public static long LinesOf(string file) => file.AsSpan().Count('\n') + (file.EndsWith('\n') ? 0 : 1);
 
     [GeneratedRegex(",S=([0-9]+)")]
     private static partial Regex FileSize();

@@ -53,6 +53,6 @@ public sealed class MaildirSizesTests
             await read.WriteAsync(piece, TestContext.Current.CancellationToken);
         }
 
-        return await MaildirSizes.IsCutOffAsync((uint)file.Length, read, () => Task.FromResult<long?>(canCount ? file.Count('\n') : null));
+        return await MaildirSizes.IsCutOffAsync((uint)file.Length, read, () => Task.FromResult<long?>(canCount ? MaildirSizes.LinesOf(file) : null));
     }
 }
