@@ -30,7 +30,7 @@ public sealed record RouteChange(IReadOnlyCollection<string>? Users)
     internal static RouteChange OfPlaces(string store, BitArray places) => new((IReadOnlyCollection<string>?)null) { Store = store, Places = places };
 
     internal static RouteChange OfDomains(IEnumerable<string> domains) =>
-        new((IReadOnlyCollection<string>?)null) { Domains = domains.Concat(domains.Select(DomainForm.Other).OfType<string>()).ToHashSet(StringComparer.Ordinal) };
+        new((IReadOnlyCollection<string>?)null) { Domains = [.. domains, .. domains.Select(DomainForm.Other).OfType<string>()] };
 
     /// <summary>
     /// Tells whether a session at <see cref="Store"/> must check its route. This is true if the session's user may have moved to another server.

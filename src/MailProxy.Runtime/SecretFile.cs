@@ -13,7 +13,7 @@ public static class SecretFile
     /// <summary>Returns the whole text, without white space around it.</summary>
     public static string Text(string path) => File.ReadAllText(path).Trim();
 
-    /// <summary>Returns the first lines that are not blank, with all their blanks. A file may have two secrets, and a third line shows that it has more.</summary>
+    /// <summary>Returns the first lines that are not blank, with all their blanks. A file may have two secrets, and a third line is one too many.</summary>
     public static List<string> Lines(string path) => [.. File.ReadLines(path).Where(line => !string.IsNullOrWhiteSpace(line)).Take(3)];
 
     /// <summary>Returns the first of <see cref="Lines"/>, or an empty string if there is none.</summary>

@@ -11,7 +11,7 @@ internal static class RecordedAttempts
 
     public static void Succeeded(this SymptomWatch watch, Attempt attempt)
     {
-        Memories.GetValue(watch, _ => new(seed: 1)).Note(ref attempt);
+        Memories.GetValue(watch, _ => new(seed: 1, memory: 256_000_000)).Note(ref attempt);
         watch.Add(attempt);
     }
 

@@ -307,7 +307,7 @@ public sealed class SymptomTests : IAsyncDisposable
         Run(1, Users, Login);
         var attempts = Enumerable.Range(0, 1_000_000).Select(number => AttemptOf(AttemptKind.Login, 0) with { Client = AddressOf(number) }).ToArray();
 
-        // The memory of successes makes its fixed number of pages when they are first needed.
+        // The memory of successes of a small proxy makes its fixed number of pages when they are first needed.
         Array.ForEach(attempts[..10_000], attempt => Watch.Succeeded(attempt with { Listener = "other" }));
         var before = GC.GetAllocatedBytesForCurrentThread();
         foreach (var attempt in attempts)

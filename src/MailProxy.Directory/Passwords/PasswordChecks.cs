@@ -71,7 +71,7 @@ internal sealed class PasswordChecks(int atOnce, int waiting, HashMemory? memory
         return matches;
     }
 
-    /// <summary>The same, but it always takes the hash's time. This is for a decoy, whose quick answer would tell that another user has this password.</summary>
+    /// <summary>The same, but it always takes the hash's time. For a decoy, a quick answer would tell that another user has this password.</summary>
     public Task<bool?> CompareAfreshAsync(PasswordHash hash, AuthenticationRequest request, CancellationToken cancellationToken) =>
         request.Proof is { } proof
             ? CompareAsync(hash, () => proof.Matches(hash), cancellationToken)

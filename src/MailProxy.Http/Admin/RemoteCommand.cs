@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace MailProxy.Http.Admin;
 
-/// <summary>Runs an operator's command at a node, and writes its output. If the command is a job and its node goes, other nodes are asked for the rest.</summary>
+/// <summary>Runs an operator's command at a node, and writes its output. If the command is a job and its node goes, others are asked for the rest.</summary>
 public sealed class RemoteCommand(AdminClient client, AdminCommand command, TextWriter output, TextWriter errors, TimeProvider time)
 {
     private const string Path = "/api/v1/commands";

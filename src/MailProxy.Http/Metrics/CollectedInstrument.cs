@@ -89,7 +89,7 @@ internal sealed class CollectedInstrument
         (Find(hash, tags) ?? Add(hash, tags))?.Record(value, _isTotal);
     }
 
-    // This hash must be cheap, because each login looks up a dozen series. It uses only the length, the first letter and the last four letters of a long string.
+    // This must be cheap, because each login looks up a dozen series. It uses only the length, the first letter and the last four letters of a long string.
     // That is enough to tell the names of listeners, login phases and stores apart.
     private static int HashOf(ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {

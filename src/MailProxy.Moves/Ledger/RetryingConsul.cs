@@ -98,7 +98,7 @@ internal sealed class RetryingConsul(IConsulClient client, string prefix, TimePr
         }
     }
 
-    /// <summary>Call this after writing a pin. Proxies that watch the pins in parts may otherwise take a minute to find one that begins like no other.</summary>
+    /// <summary>Call this after writing a pin. Proxies that watch the pins in parts else take a minute to find one that begins like no other.</summary>
     public async Task AnnouncePinAsync(string user, CancellationToken stop)
     {
         try

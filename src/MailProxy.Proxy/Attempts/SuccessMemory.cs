@@ -5,16 +5,17 @@ namespace MailProxy.Proxy.Attempts;
 /// Thread-safe.
 /// </summary>
 /// <param name="seed">Must be random, so that nobody can choose a name that counts as known.</param>
-public sealed class SuccessMemory(ulong seed)
+/// <param name="memory">The bytes that the process may use. Each of the two tables takes at most a 64th of them, or 4 MiB.</param>
+public sealed class SuccessMemory(ulong seed, long? memory = null)
 {
     private const uint Anybody = uint.MaxValue;
 
     internal ulong Seed => seed;
 
-    internal SuccessTable Clients { get; } = new();
+    internal SuccessTable Clients { get; } = SuccessTable.For(memory);
 
     // Apart from the clients, so that neither a crowd of senders nor made-up recipients push the other kind out.
-    internal SuccessTable Addresses { get; } = new();
+    internal SuccessTable Addresses { get; } = SuccessTable.For(memory);
 
     public static SuccessMemory Empty() => new(StableHash.NewSeed());
 

@@ -28,16 +28,13 @@ internal sealed class SuccessTable(int mostColumns)
     private readonly ulong[]?[] _pages = new ulong[Rows / PageRows][];
     private long _changes;
 
-    /// <summary>Takes at most a 64th of the memory that the process may use.</summary>
-    public SuccessTable()
-        : this((int)Math.Clamp(1L << (int)long.Log2(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 26), LeastColumns, WidestRow))
-    {
-    }
-
     /// <summary>The day that changes are marked with, counted from any beginning.</summary>
     public int Today { get; set; }
 
     public long Changes => Volatile.Read(ref _changes);
+
+    public static SuccessTable For(long? memory) =>
+        new((int)Math.Clamp(1L << (int)long.Log2((memory ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) >> 26), LeastColumns, WidestRow));
 
     /// <summary>Returns 0 for an unknown key.</summary>
     public uint Get(ulong key) => (uint)EntryOf(key);

@@ -92,7 +92,8 @@ public sealed class FittingPasswordsTests : IAsyncDisposable
     private static AuthenticationRequest Request(string password) =>
         new("alice", "", new Secret(Encoding.UTF8.GetBytes(password)), "PLAIN", "imap", null, IsEncrypted: true);
 
-    private ValueTask<bool?> CompareAsync(PasswordHash hash, string password) => _checks.CompareAsync(hash, Request(password), TestContext.Current.CancellationToken);
+    private ValueTask<bool?> CompareAsync(PasswordHash hash, string password) =>
+        _checks.CompareAsync(hash, Request(password), TestContext.Current.CancellationToken);
 
     private sealed class CountedHash : PasswordHash
     {

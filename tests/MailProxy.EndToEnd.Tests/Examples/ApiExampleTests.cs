@@ -15,6 +15,7 @@ public sealed class ApiExampleTests(SampleServer server) : IClassFixture<SampleS
 
     private static readonly Dictionary<string, string> Parameters = new()
     {
+        ["address"] = "192.0.2.21",
         ["domain"] = "example.org",
         ["from"] = "store-1",
         ["confirm"] = "alice@example.org",
@@ -115,7 +116,7 @@ public sealed class ApiExampleTests(SampleServer server) : IClassFixture<SampleS
     public void Each_route_has_an_example_and_each_example_a_route()
     {
         var shown = OperationTable.All.SelectMany(operation => operation.Routes)
-            .Select(route => $"{route.Method} {OperatorApi.Root}{route.Path}").Concat([CommandRoute, DocumentRoute]);
+            .Select(route => $"{route.Method} {OperatorApi.Root}{route.Path}").Concat([CommandRoute, $"{CommandRoute}/{{job}}", DocumentRoute]);
 
         Assert.Equal(shown.Order(), server.RoutesBelow("/api/").Order());
         Example.AssertNoOthers(Folder, [.. Names, "commands", "errors", "openapi"]);
@@ -140,7 +141,7 @@ public sealed class ApiExampleTests(SampleServer server) : IClassFixture<SampleS
 
             // A full sample names a silent proxy or a problem, so a change counts as failed.
             var mayFail = sample == Sample.Full && operation.Effect == Effect.Changes;
-            Assert.True(status == 200 || (mayFail && status == 409), $"{RequestOf(route)}: {status}");
+            Assert.True(status == 200 || (mayFail && status is 202 or 409), $"{RequestOf(route)}: {status}");
         }
 
         if (route.Returns.Count == 0)

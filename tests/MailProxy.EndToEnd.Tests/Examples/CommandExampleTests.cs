@@ -54,7 +54,8 @@ public sealed class CommandExampleTests
             .Where(type => !type.IsAbstract && (type.IsSubclassOf(typeof(Answer)) || type.IsSubclassOf(typeof(MoveLine))));
         var shown = OperationTable.All.SelectMany(operation => SampleRun.ReportsOf(operation).Append(operation.AnswerType));
 
-        // Only the web console gets a Note, and a MoveAnswer is printed as its MoveLine.
+        // Only the web console gets a Note, and a MoveAnswer is printed as its MoveLine, also from a job's record.
+        types = types.Where(type => type.DeclaringType != typeof(MailProxy.Operations.Jobs.JobFollower));
         Assert.Empty(types.Except(shown).Except([typeof(Note), typeof(MailProxy.Operations.Moving.MoveAnswer)]));
     }
 

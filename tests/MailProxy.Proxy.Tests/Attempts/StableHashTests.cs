@@ -12,7 +12,8 @@ public sealed class StableHashTests
         var random = new Random(1);
         var names = Enumerable.Range(0, 50_000).Select(_ => new string(random.GetItems<char>(Letters, random.Next(0, 11)))).ToList();
 
-        var byName = names.GroupBy(name => name.ToLowerInvariant(), name => StableHash.Of(name, seed: 7)).Select(same => Assert.Single(same.Distinct())).ToList();
+        var byName = names.GroupBy(name => name.ToLowerInvariant(), name => StableHash.Of(name, seed: 7))
+            .Select(same => Assert.Single(same.Distinct())).ToList();
 
         Assert.Distinct(byName);
     }

@@ -17,7 +17,7 @@ public sealed class LargeClusterTests
     }
 
     [Fact]
-    public async Task The_warning_about_pins_comes_once_at_10000()
+    public async Task The_warning_about_pins_comes_once_at_half_a_million()
     {
         var rig = new FeedRig();
         await rig.CatalogAsync(FeedRig.Store("s1"));
@@ -25,10 +25,12 @@ public sealed class LargeClusterTests
         await rig.StatesAsync();
         await rig.SlotsAsync(null);
         var log = new MailProxy.Testing.RecordingLogger();
+        var pin = new MailProxy.Routing.Rules.Pin("s1");
         new ProxyPins(rig.Router).WarnIfMany(log);
-        foreach (var (count, warnings) in new[] { (9_999, 0), (10_000, 1), (10_001, 1) })
+        foreach (var (count, warnings) in new[] { (499_999, 0), (500_000, 1), (500_001, 1) })
         {
-            await rig.PinsAsync([.. Enumerable.Range(0, count).Select(number => FeedRig.Pair($"mp/users/u{number}@example.org", "s1"))]);
+            var pins = Enumerable.Range(0, count).ToDictionary(number => $"u{number}", _ => pin);
+            rig.Router.Publish(view => view with { Pins = pins }, RouteChange.Nobody);
             Assert.Equal(warnings, log.Entries.Count(line => line.Text.Contains("pins prune", StringComparison.Ordinal)));
         }
     }

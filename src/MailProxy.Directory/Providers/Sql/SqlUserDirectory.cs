@@ -227,7 +227,8 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         AddressName name, IReadOnlyList<SqlCandidate> candidates, AuthenticationRequest request, CancellationToken cancellationToken)
     {
         var hasCompared = false;
-        foreach (var candidate in _checks.FittingFirst(candidates, static one => one.Hash, request).Where(one => one is { IsForProtocol: true, Hash: not null }))
+        var ordered = _checks.FittingFirst(candidates, static one => one.Hash, request);
+        foreach (var candidate in ordered.Where(candidate => candidate is { IsForProtocol: true, Hash: not null }))
         {
             hasCompared = true;
             _decoys.Learn(name.ToString(), candidate.Hash!);
@@ -285,7 +286,8 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         return new AuthenticationResult(AuthenticationOutcome.NoSuchUser, Detail: detail);
     }
 
-    private async ValueTask<(bool Matches, string? Trouble)> MatchesAsync(PasswordHash hash, AuthenticationRequest request, bool isDecoy, CancellationToken stop)
+    private async ValueTask<(bool Matches, string? Trouble)> MatchesAsync(
+        PasswordHash hash, AuthenticationRequest request, bool isDecoy, CancellationToken stop)
     {
         try
         {

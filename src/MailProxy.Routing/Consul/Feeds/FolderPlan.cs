@@ -56,7 +56,7 @@ internal sealed record FolderPlan(IReadOnlyList<string> Parts, IReadOnlyList<str
         return new(parts, forks, watched ?? parts);
     }
 
-    /// <summary>Returns the beginning of a name that is one octet longer than the fork from which it goes on. It ends with NUL if the name is that fork.</summary>
+    /// <summary>Returns a name's last fork with the next octet. It ends with NUL if the name is that fork.</summary>
     public string BeginningOf(string name)
     {
         var fork = Forks.Where(one => name.StartsWith(one, StringComparison.Ordinal)).MaxBy(one => one.Length)!;

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace MailProxy.Routing.Consul.Feeds;
 
 /// <summary>Reads a folder that may be too large for one answer. Each method throws <see cref="ConsulException"/> if Consul refuses or does not answer.</summary>
@@ -49,7 +47,7 @@ internal sealed class LargeFolder(IConsulClient consul, string folder)
     public async Task<ulong> IndexOfAsync(string part, ConsulQuery query, CancellationToken stop) =>
         (await consul.Kv.ReadPartAsync(folder, part, PartRead.Index, query, stop)).Index;
 
-    /// <summary>Returns the keys that go on from a fork into none of these parts. Consul cannot leave a beginning out, so each that is left is asked for.</summary>
+    /// <summary>Returns the keys that go on from a fork into none of these parts. Consul cannot leave a beginning out, so each other one is read.</summary>
     public async Task<IReadOnlyList<KvPair>> ReadGapsAsync(FolderPlan plan, string fork, IEnumerable<string> parts, CancellationToken stop)
     {
         // A transaction takes many beginnings at once, but no half of a character.

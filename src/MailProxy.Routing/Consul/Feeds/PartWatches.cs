@@ -1,8 +1,5 @@
 namespace MailProxy.Routing.Consul.Feeds;
 
-/// <summary>Gets the keys of a part. For the gaps after a fork, the beginning ends with NUL.</summary>
-internal delegate void PartTaker(string beginning, ConsulAnswer<IReadOnlyList<KvPair>> answer);
-
 /// <summary>
 /// Watches the pins in parts, so that a change brings only its own part. What no watch covers is read regularly, and when a command names a pin there.
 /// After any exception, read all again. Not thread-safe.

@@ -4,10 +4,6 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace MailProxy.Hosting.Api;
 
-/// <summary>Runs a command with its standard output and error, and returns the exit code.</summary>
-/// <param name="send">Sends another event, by its name and its JSON.</param>
-internal delegate Task<int> EventSource(TextWriter output, TextWriter errors, Action<string, string> send);
-
 /// <summary>Sends what a command prints as server-sent events, while the command runs. The last event has the exit code.</summary>
 internal static class EventStream
 {
