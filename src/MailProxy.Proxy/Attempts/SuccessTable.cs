@@ -102,7 +102,7 @@ internal sealed class SuccessTable(int mostColumns)
         }
     }
 
-    private static Span<ulong> RowOf(ulong[] page, int row) => page.AsSpan(row % PageRows * (page.Length / PageRows), page.Length / PageRows);
+    private static Span<ulong> RowOf(ulong[] page, int row) => page.AsSpan((row & (PageRows - 1)) * (page.Length / PageRows), page.Length / PageRows);
 
     private static bool Matches(ulong entry, ulong key) => ((entry ^ key) & KeyBits) == 0;
 

@@ -68,7 +68,7 @@ public sealed class LiveSessions
     public ClosingQueue BeginClosing() => new(this);
 
     public IReadOnlyDictionary<string, int> ByStore() =>
-        Sum(_registry.Counts(), target => target.Store);
+        Sum(_registry.Counts(), store => store.Id);
 
     /// <summary>
     /// The number of logged-in sessions on each server, with <see cref="StoreNode.Key"/> as the key. Servers are listed only if their store assigns each user
@@ -76,11 +76,11 @@ public sealed class LiveSessions
     /// </summary>
     public IReadOnlyDictionary<string, int> ByServer() =>
         Sum(
-            _registry.Counts().Where(count => count.Key is { Server: not null } or { Health.HasPlaces: true, OnlyServer: not null }),
-            target => $"{target.Store} {target.Server ?? target.OnlyServer}");
+            _registry.Counts().Where(count => count.Store is { Server: not null } or { Health.HasPlaces: true, OnlyServer: not null }),
+            store => $"{store.Id} {store.Server ?? store.OnlyServer}");
 
-    private static Dictionary<string, int> Sum(IEnumerable<KeyValuePair<SessionTarget, int>> counts, Func<SessionTarget, string> keyOf) =>
-        counts.AggregateBy(count => keyOf(count.Key), 0, (sum, count) => sum + count.Value).ToDictionary(StringComparer.Ordinal);
+    private static Dictionary<string, int> Sum(IEnumerable<(StoreNode Store, int Sessions)> counts, Func<StoreNode, string> keyOf) =>
+        counts.AggregateBy(count => keyOf(count.Store), 0, (sum, count) => sum + count.Sessions).ToDictionary(StringComparer.Ordinal);
 
     private static int Kick(IEnumerable<SessionEntry> entries)
     {

@@ -66,6 +66,9 @@ internal sealed class LiveSession(
     /// <summary>The next session of the same user. Only <see cref="SessionRegistry"/> changes it.</summary>
     public LiveSession? Next { get; set; }
 
+    /// <summary>The same for the counter that has this session.</summary>
+    public SessionsByStore.Counter? Counter { get; set; }
+
     /// <summary>
     /// Asks the session to end. The client gets a goodbye message if the protocol allows one at this moment. If this method is called several times, the first
     /// reason wins. Thread-safe.

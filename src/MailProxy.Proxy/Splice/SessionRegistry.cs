@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using MailProxy.Proxy.Login.Route;
 
@@ -13,7 +12,7 @@ internal sealed class SessionRegistry : IDisposable
     // Each user's first session. It links to the user's other sessions, because a separate list for each user would need more memory than a session does.
     private readonly Dictionary<string, LiveSession> _byUser = new(StringComparer.Ordinal);
     private readonly Dictionary<string, HashSet<LiveSession>> _byMaster = new(StringComparer.Ordinal);
-    private readonly Dictionary<SessionTarget, int> _countByTarget = [];
+    private readonly SessionsByStore _counts = new();
     private readonly Lock _gate = new();
     private readonly IRouter _router;
     private int _count;
@@ -51,7 +50,7 @@ internal sealed class SessionRegistry : IDisposable
             first = session;
             _count++;
             _uncounted += session.IsCounted ? 0 : 1;
-            CollectionsMarshal.GetValueRefOrAddDefault(_countByTarget, SessionTarget.Of(session), out _)++;
+            session.Counter = _counts.Add(session.Context.Route!.Store!);
             if (session.Context.Master is { } master)
             {
                 (CollectionsMarshal.GetValueRefOrAddDefault(_byMaster, master, out _) ??= []).Add(session);
@@ -140,11 +139,11 @@ internal sealed class SessionRegistry : IDisposable
         }
     }
 
-    public IReadOnlyList<KeyValuePair<SessionTarget, int>> Counts()
+    public IReadOnlyList<(StoreNode Store, int Sessions)> Counts()
     {
         lock (_gate)
         {
-            return [.. _countByTarget];
+            return _counts.Read();
         }
     }
 
@@ -177,12 +176,7 @@ internal sealed class SessionRegistry : IDisposable
     {
         _count--;
         _uncounted -= session.IsCounted ? 0 : 1;
-        var target = SessionTarget.Of(session);
-        if (--CollectionsMarshal.GetValueRefOrAddDefault(_countByTarget, target, out _) == 0)
-        {
-            _countByTarget.Remove(target);
-        }
-
+        session.Counter!.Sessions--;
         if (session.Context.Master is { } master && _byMaster[master].Remove(session) && _byMaster[master].Count == 0)
         {
             _byMaster.Remove(master);
@@ -259,19 +253,4 @@ internal sealed class SessionRegistry : IDisposable
         decision = _router.Route(session.Context.User!, session.Context.DirectoryHome);
         return RouteDrift.HasMoved(decision, session.Context.Route!);
     }
-}
-
-/// <summary>Where a session was sent.</summary>
-/// <param name="Server">Null unless the store had several servers then.</param>
-/// <param name="OnlyServer">Null unless it had one with a name.</param>
-internal readonly record struct SessionTarget(string Store, string? Server, string? OnlyServer, StoreHealth Health)
-{
-    public static SessionTarget Of(LiveSession session)
-    {
-        var store = session.Context.Route!.Store!;
-        return new(store.Id, store.Server, store.OnlyServer, store.Health);
-    }
-
-    // This is computed twice for each login.
-    public override int GetHashCode() => RuntimeHelpers.GetHashCode(Health);
 }
