@@ -194,7 +194,15 @@ public sealed class RoutingService : IRoutingSource
 
     /// <summary>Lists the routes that Consul has lost, and that this proxy still uses.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
-    public async Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken stop) => LostSince is null ? [] : [.. await _loss.FindAsync(stop)];
+    public async Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken stop)
+    {
+        if (LostSince is null)
+        {
+            return [];
+        }
+
+        return [.. await _loss.FindAsync(stop)];
+    }
 
     /// <summary>Stops using the routes that Consul has lost, within a second. Returns false if there are none.</summary>
     public bool AcceptLoss() => _loss.Accept();

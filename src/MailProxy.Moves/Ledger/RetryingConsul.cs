@@ -101,9 +101,14 @@ internal sealed class RetryingConsul(IConsulClient client, string prefix, TimePr
     /// <summary>Call this after writing a pin. Proxies that watch the pins in parts else take a minute to find one that begins like no other.</summary>
     public async Task AnnouncePinAsync(string user, CancellationToken stop)
     {
+        if (PinCount() < Routing.ProxyPins.Announced)
+        {
+            return;
+        }
+
         try
         {
-            await (PinCount() < Routing.ProxyPins.Announced ? Task.CompletedTask : RingAsync(Keys.PinBell(user), user, stop));
+            await RingAsync(Keys.PinBell(user), user, stop);
         }
         catch (ConsulException)
         {

@@ -43,7 +43,7 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
         if ((await ledger.ListAsync(call.Stop)).FirstOrDefault(other => IsSame(other, operation, parameters)) is { Job: var running })
         {
             await call.Notes.WriteLineAsync($"This is job {running.Id}, which {running.Operator} has begun already. To stop it: mailproxy jobs stop {running.Id}");
-            await (call.Client?.TellJobAsync(running.Id) ?? Task.CompletedTask);
+            await TellClientAsync(call, running.Id);
             if (await JobFollower.FollowAsync(ledger, running.Id, call, hangUp) is { } ended)
             {
                 return ended;
@@ -54,7 +54,7 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
         var job = new JobRecord(id, operation.Command, parameters, call.Operator, now, JobStates.Running, settings.Own.Node, now, "");
         await using var handle = await ledger.BeginAsync(job, call.Stop);
         await call.Notes.WriteLineAsync($"This is job {id}, which goes on if you leave. To stop it: mailproxy jobs stop {id}");
-        await (call.Client?.TellJobAsync(id) ?? Task.CompletedTask);
+        await TellClientAsync(call, id);
         return await new JobRunner(handle, call, time).RunAsync(own => operation.RunAsync(own, request));
     }
 
@@ -89,6 +89,14 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
         }
 
         return answer;
+    }
+
+    private static async Task TellClientAsync(OperationCall call, string id)
+    {
+        if (call.Client is { } client)
+        {
+            await client.TellJobAsync(id);
+        }
     }
 
     private static bool IsSame(JobListing other, Operation operation, IReadOnlyDictionary<string, string> parameters) =>

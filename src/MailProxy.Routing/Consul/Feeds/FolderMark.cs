@@ -25,16 +25,18 @@ internal sealed class FolderMark(string name, FeedContext context)
         try
         {
             // Another proxy may be faster, with a lower index.
-            for (var attempt = 0; attempt < Attempts && index > _written && await ReadAsync(stop) is var pair; attempt++)
+            for (var attempt = 0; attempt < Attempts && index > _written; attempt++)
             {
+                var pair = await ReadAsync(stop);
                 var value = Encoding.ASCII.GetBytes(index.ToString(CultureInfo.InvariantCulture));
                 if (ValueOf(pair) >= index || await context.Consul.Kv.CasAsync(_key, value, pair?.ModifyIndex ?? 0, stop))
                 {
-                    break;
+                    _written = index;
                 }
             }
 
-            _written = index;
+            // After a restore, the index is lower than the one that was written.
+            _written = Math.Min(_written, index);
         }
         catch (ConsulException exception)
         {

@@ -144,8 +144,15 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
 
         try
         {
-            _change = query.Index == 0 ? await _parted.ReadAllAsync(_known, cancellationToken)
-                : _parted.Heard is null ? null : await _parted.ReadChangesAsync(_known, cancellationToken);
+            if (query.Index == 0)
+            {
+                _change = await _parted.ReadAllAsync(_known, cancellationToken);
+            }
+            else if (_parted.Heard is not null)
+            {
+                _change = await _parted.ReadChangesAsync(_known, cancellationToken);
+            }
+
             return _change is null ? await _context.Consul.Kv.ListAsync(_folder, query, cancellationToken) : new([], query.Index + 1);
         }
         catch (ConsulException failure) when (_parted.TryListFirst(failure, _loaded) && failure.IsTooLarge)
