@@ -64,7 +64,10 @@ public sealed class OddMailboxTests(MixedCluster stores) : IClassFixture<MixedCl
 
         Assert.Contains("Team stays, because it is shared with colleague.", output, StringComparison.Ordinal);
         Assert.DoesNotContain("Own stays", output, StringComparison.Ordinal);
-        Assert.Matches($"{home} +old +1 ", await stores.RunAsync(0, "locate", user));
+
+        // Another test may have added this store to the cluster, and locate asks all stores.
+        await stores.DovecotAsync("no-doveadm", hasDoveadm: false);
+        Assert.Matches($"{home} +old +1 ", await stores.RunAsync(0, "locate", user, "--log-in"));
     }
 
     [Theory]
