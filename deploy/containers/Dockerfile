@@ -2,11 +2,11 @@
 #
 #   deploy/tarball/build
 #   docker build --file deploy/containers/Dockerfile --tag mailproxy dist
-ARG BASE=debian:12-slim
+ARG BASE=debian:13-slim
 FROM ${BASE}
 
 RUN apt-get update \
-  && apt-get satisfy --yes --no-install-recommends 'ca-certificates, libssl3 | libssl3t64, libldap-2.5-0 | libldap2, libgssapi-krb5-2' \
+  && apt-get satisfy --yes --no-install-recommends 'ca-certificates, libssl3 | libssl3t64 | libssl4, libldap-2.5-0 | libldap2, libgssapi-krb5-2' \
   && rm -rf /var/lib/apt/lists/* \
   && useradd --uid 10001 --user-group --home-dir /var/lib/mailproxy --shell /usr/sbin/nologin mailproxy \
   && install -d -o mailproxy -g mailproxy -m 700 /var/lib/mailproxy \

@@ -1,5 +1,7 @@
 using MailProxy.Moves.Copying;
+using MailProxy.Transport.Linux.OpenSsl;
 
+OpenSslFiles.TellDotnet();
 return await (args switch
 {
     ["proxy", ..] => MailProxyCommand.RunProxyAsync(args),

@@ -65,13 +65,13 @@ public abstract class RecordFloodSuite(Func<TimeProvider, IMailTransport> create
         own.Connection.Abort();
     }
 
-    [DllImport("libssl.so.3"), DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    [DllImport(TestImports.LibSsl), DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int SSL_key_update(nint session, int asksBack);
 
-    [DllImport("libssl.so.3"), DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    [DllImport(TestImports.LibSsl), DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int SSL_new_session_ticket(nint session);
 
-    [DllImport("libssl.so.3"), DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    [DllImport(TestImports.LibSsl), DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int SSL_do_handshake(nint session);
 
     private static async Task SendEmptyAsync(DialogueClient peer, int count, bool areTickets)

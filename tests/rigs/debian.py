@@ -1,4 +1,4 @@
-"""Makes the Debian 13 in TestResults. Needs root, debootstrap, and access to this machine's Debian mirror."""
+"""Makes the Debian 13 in TestResults, and runs commands in such a system. Needs root, debootstrap, and access to this machine's Debian mirror."""
 import os
 import shlex
 import subprocess
@@ -6,7 +6,12 @@ import tempfile
 from pathlib import Path
 
 from . import namespaces
-from .paths import DEBIAN_13, RESULTS
+from .paths import DEBIAN_13, RESULTS, ROOT
+
+
+def within(system: Path, *folders: Path) -> list[str]:
+    """Returns the words that run a command in that system. The command sees the folders at the same paths."""
+    return [str(ROOT / "tests/tools/in-system"), str(system), *map(str, folders), "--"]
 
 
 def make_debian_13(commands: str) -> None:

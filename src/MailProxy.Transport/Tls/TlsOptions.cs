@@ -44,7 +44,8 @@ public sealed class TlsOptions
     public string? CipherSuites { get; set; }
 
     /// <summary>
-    /// Curves for the key exchange, separated by colons, e.g. X25519:P-256. Only for mail listeners of the Linux transport. Not set: OpenSSL's default.
+    /// Curves for the key exchange, separated by colons, e.g. X25519MLKEM768:X25519:P-256. The first of these is post-quantum, and needs OpenSSL 3.5.
+    /// Only for mail listeners of the Linux transport. Not set: OpenSSL's default.
     /// </summary>
     public string? Curves { get; set; }
 

@@ -21,7 +21,7 @@ public sealed record TlsPolicy(
     internal CipherSuitesPolicy? ForSslStream() =>
         (Ciphers ?? CipherSuites) is not null && OperatingSystem.IsLinux() ? new CipherSuitesPolicy(OpenSslPolicy.SuitesOf(this)) : null;
 
-    /// <summary>OpenSSL's default ciphers, which include older ones that SslStream's default lacks; null if OpenSSL 3 is not there.</summary>
+    /// <summary>OpenSSL's default ciphers, which include older ones that SslStream's default lacks; null if OpenSSL is not there.</summary>
     internal static CipherSuitesPolicy? SystemCiphers =>
         OperatingSystem.IsLinux() && SystemSuites.Value is { } suites ? new CipherSuitesPolicy(suites) : null;
 
@@ -31,6 +31,6 @@ public sealed record TlsPolicy(
 
     /// <summary>Returns all errors as text: the name of a setting, a colon, and what to do.</summary>
     internal IEnumerable<string> Validate() => (Ciphers ?? CipherSuites ?? Curves) is null ? []
-        : LinuxSupport.Problem is { } problem ? [$"{nameof(Ciphers)}: ciphers and curves can be chosen only on Linux with OpenSSL 3: {problem}"]
+        : LinuxSupport.Problem is { } problem ? [$"{nameof(Ciphers)}: ciphers and curves can be chosen only on Linux with OpenSSL: {problem}"]
         : OpenSslPolicy.Validate(this);
 }

@@ -1,3 +1,4 @@
+using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Dovecot;
@@ -6,28 +7,12 @@ namespace MailProxy.EndToEnd.Tests.Dovecot;
 internal static class Dovecot24
 {
     private const string Page = "dovecot-2.4.md";
+    private const string Program = "/usr/sbin/dovecot";
 
-    private static readonly string Root = ShippedFile.Path("TestResults", "debian-13");
-
-    public static bool CanRun => Environment.IsPrivilegedProcess && File.Exists($"{Root}/usr/sbin/dovecot");
+    public static bool CanRun => Debian13.CanRun(Program);
 
     /// <summary>The command that runs Dovecot in that system. It sees the folder at the same path as the test does.</summary>
-    public static string[] Command(string folder)
-    {
-        const string Script = """
-            set -eu
-            "$0" is-own --mount
-            root=$1 folder=$2
-            shift 2
-            mount --rbind /dev "$root/dev"
-            mount --rbind /proc "$root/proc"
-            for top in tmp var run; do mount -t tmpfs tmpfs "$root/$top"; done
-            mkdir -p "$root$folder"
-            mount --rbind "$folder" "$root$folder"
-            exec chroot "$root" /usr/sbin/dovecot "$@"
-            """;
-        return [.. Namespaces.New("--mount"), "bash", "-c", Script, Namespaces.Tool, Root, folder];
-    }
+    public static string[] Command(string folder) => [.. Debian13.Within(folder), Program];
 
     /// <summary>The manual's dovecot.conf, with the test's paths, addresses and users.</summary>
     public static string Manual(DovecotOptions options, string group) => PageBlock.Read(Page, "In Dovecot")[1]

@@ -67,7 +67,7 @@ public sealed class LinuxForeignTicketTests() : TransportSuite(LinuxTransports.C
         Assert.False(await ConnectAsync(listener, lenient, version, "-sess_out", Ticket("lenient")));
         Assert.True(await ConnectAsync(listener, lenient, version, "-sess_in", Ticket("lenient")));
         Assert.False(await ConnectAsync(listener, strict, version, "-sess_in", Ticket("lenient"), "-sess_out", Ticket("strict")));
-        Assert.Empty(File.Exists(Ticket("strict")) && version == "-tls1_3" ? "TLS 1.3 brought a ticket" : "");
+        Assert.True(await ConnectAsync(listener, strict, version, "-sess_in", Ticket("strict")));
     }
 
     private string Ticket(string name) => _directory.File(name + ".pem");

@@ -1,8 +1,14 @@
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using MailProxy.Testing;
 using MailProxy.Transport.Linux;
+using MailProxy.Transport.Linux.OpenSsl;
 using MailProxy.Transport.Tests.Tls.Tickets;
 using MailProxy.Transport.Tls;
 using MailProxy.Transport.Tls.Tickets;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace MailProxy.Transport.Tests.Linux;
@@ -113,7 +119,7 @@ public sealed class LinuxTicketTests() : TransportSuite(LinuxTransports.Create),
         Assert.False(await IsResumedAsync(client, lenient with { ClientAuthorities = Authority.Authorities }));
         Assert.False(await IsResumedAsync(client, Authority.ServerSettings() with { TicketKeys = keys }));
 
-        // The handshakes above each gave the client a new ticket, except the one that requested a client certificate.
+        // The last handshake gave the client a ticket of a listener that asks for no certificate.
         Assert.False(await IsResumedAsync(client, lenient with { ClientAuthorities = Authority.Authorities }));
     }
 
@@ -133,16 +139,78 @@ public sealed class LinuxTicketTests() : TransportSuite(LinuxTransports.Create),
     }
 
     [Fact]
-    public async Task Sessions_do_not_resume_if_client_certificates_are_requested()
+    public async Task Sessions_do_not_resume_where_client_certificates_can_be_revoked()
     {
-        using var keys = TicketKeys.Load(TicketFiles.Write(_directory, 1));
-        var strict = Authority.ServerSettings() with { ClientAuthorities = Authority.Authorities, TicketKeys = keys };
+        var strict = Authority.ServerSettings() with { ClientAuthorities = Authority.Authorities, ClientTrust = new ClientTrust(null, NullLogger.Instance) };
         var client = Authority.ClientSettings("localhost", Authority.Client("proxy-1"));
         for (var i = 0; i < 3; i++)
         {
             Assert.False(await IsResumedAsync(client, strict));
         }
     }
+
+    [Theory]
+    [InlineData(SslProtocols.Tls12)]
+    [InlineData(SslProtocols.Tls13)]
+    public async Task A_store_resumes_and_still_knows_the_certificate_that_has_the_rights(SslProtocols version)
+    {
+        var store = Store(Authority.Authorities, version);
+        var client = Authority.ClientSettings("localhost", Authority.Client("proxy-1"));
+        Assert.False(await IsResumedAsync(client, store));
+        Assert.True(await IsResumedAsync(client, store));
+
+        var (dialled, accepted) = await PairAsync();
+        await EncryptAsync(dialled, client, accepted, store);
+
+        Assert.Equal((true, "CN=proxy-1"), (TlsOf(accepted).IsResumed, TlsOf(accepted).VerifiedPeerCertificate!.Subject));
+    }
+
+    [Fact]
+    public async Task A_ticket_is_no_good_at_a_store_whose_authorities_have_changed()
+    {
+        using var keys = TicketKeys.Generate(Time);
+        var store = Store(Authority.Authorities, SslProtocols.Tls13) with { TicketKeys = keys };
+        var client = Authority.ClientSettings("localhost", Authority.Client("proxy-1"));
+        Assert.False(await IsResumedAsync(client, store));
+
+        var (dialled, accepted) = await PairAsync();
+        var (_, outcome) = await HandshakeAsync(dialled, client, accepted, store with { ClientAuthorities = new TestAuthority().Authorities });
+
+        Assert.NotEqual(TlsOutcome.Done, outcome);
+    }
+
+    [Theory]
+    [InlineData("proxy", 10, SslProtocols.Tls12)]
+    [InlineData("proxy", 10, SslProtocols.Tls13)]
+    [InlineData("authority", 10, SslProtocols.Tls13)]
+    [InlineData("nothing", 120, SslProtocols.Tls13)]
+    public async Task A_store_verifies_the_certificate_again_when_it_expires_or_after_two_hours(string expiring, int minutes, SslProtocols version)
+    {
+        DateTimeOffset EndOf(string whose) => whose == expiring ? Time.GetUtcNow().AddMinutes(minutes) : TestAuthority.NotAfter;
+        var (issuer, start) = (Authority.Issuer, TestAuthority.NotBefore);
+        using var key = issuer.Root.GetECDsaPrivateKey()!;
+        var root = new CertificateRequest(issuer.Root.SubjectName, key, HashAlgorithmName.SHA256);
+        issuer.Root.Extensions.ToList().ForEach(root.CertificateExtensions.Add);
+        var store = Store([root.CreateSelfSigned(start, EndOf("authority"))], version);
+        var client = Authority.ClientSettings("localhost", issuer.IssueClient("proxy-1", start, EndOf("proxy")));
+
+        // This client's clock stands still, so it goes on offering its tickets.
+        _ = OpenSslClientContext.Of(client, new FakeTimeProvider(Time.GetUtcNow()));
+        Assert.False(await IsResumedAsync(client, store));
+        Time.Advance(TimeSpan.FromMinutes(minutes - 1));
+        Assert.True(await IsResumedAsync(client, store));
+        Assert.True(await IsResumedAsync(client, store));
+
+        Time.Advance(TimeSpan.FromMinutes(2));
+        var (dialled, accepted) = await PairAsync();
+        var (_, outcome) = await HandshakeAsync(dialled, client, accepted, store);
+
+        Assert.Equal(expiring == "nothing" ? TlsOutcome.Done : TlsOutcome.CertificateRejected, outcome);
+        Assert.NotEqual(true, TlsOf(accepted).IsResumed);
+    }
+
+    private TlsServerSettings Store(X509Certificate2Collection authorities, SslProtocols version) =>
+        Authority.ServerSettings() with { ClientAuthorities = authorities, RequireClientCertificate = true, Policy = new TlsPolicy(version) };
 
     private async Task<bool> IsResumedAsync(TlsClientSettings clientSettings, TlsServerSettings serverSettings)
     {

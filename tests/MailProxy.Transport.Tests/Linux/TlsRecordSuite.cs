@@ -136,10 +136,10 @@ public abstract class TlsRecordSuite(Func<TimeProvider, LinuxTransport> create) 
         await client.ExpectGoneAsync();
     }
 
-    [DllImport("libssl.so.3"), DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    [DllImport(TestImports.LibSsl), DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int SSL_new_session_ticket(nint session);
 
-    [DllImport("libssl.so.3"), DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    [DllImport(TestImports.LibSsl), DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern nint SSL_ctrl(nint session, int command, nint number, nint argument);
 
     private static LinuxSocket SocketOf(DialogueClient peer) => ((LinuxConnection)peer.Connection).Socket;

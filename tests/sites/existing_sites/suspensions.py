@@ -173,12 +173,25 @@ def stores_section(site: Cluster, machine: str) -> dict:
     return json.loads(re.sub(r"(?m)^//.*", "", (folder / "proxy.json").read_text()))["Stores"]
 
 
+def check_resumption(site: Cluster, store: str) -> None:
+    """The proxies ask for the cluster's own certificate."""
+    session, resumed = None, []
+    for _ in range(5):
+        with socket.create_connection((site.address_of(store), 993), TIMEOUT_SECONDS) as link:
+            with TLS.wrap_socket(link, server_hostname=f"{store}.stores.mailproxy.internal", session=session) as encrypted:
+                encrypted.recv(4096)
+                session = encrypted.session
+                resumed.append(encrypted.session_reused)
+    require(all(resumed[1:]), f"{store} resumes TLS sessions like this: {resumed}")
+
+
 def check_init_cluster(site: Cluster) -> None:
     stores = [f"init-{version[-1]}" for version in VERSIONS]
     for login in "master", "password":
         access = [{"Store": name, "Login": login} for name in stores if login == "password"]
         init_cluster(site, stores, {"Stores": {"Access": access}})
         for name in stores:
+            check_resumption(site, name)
             site.register(name, PORTS | DOVEADM_PORTS | {"lmtp": "2424", "login": login})
             consul(f"kv/mailproxy/users/unpaid@{name}.example", name)
         accounts = [entry["MasterUser"] for entry in stores_section(site, "control")["Access"]]

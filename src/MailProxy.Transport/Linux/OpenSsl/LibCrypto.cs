@@ -1,9 +1,9 @@
 namespace MailProxy.Transport.Linux.OpenSsl;
 
-/// <summary>Functions of OpenSSL 3's libcrypto for certificates, keys and errors. Functions and constants have the names of OpenSSL's manual.</summary>
+/// <summary>Functions of OpenSSL's libcrypto for certificates, keys and errors. Functions and constants have the names of OpenSSL's manual.</summary>
 internal static unsafe partial class LibCrypto
 {
-    public const string Name = "libcrypto.so.3";
+    public const string Name = "libcrypto";
 
     /// <summary>A wildcard in a certificate must be a whole label (RFC 6125 6.4.3).</summary>
     public const uint X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS = 4;
@@ -14,6 +14,8 @@ internal static unsafe partial class LibCrypto
 
     // The bits of an error that contain its reason, as in ERR_GET_REASON. For system errors, the reason is in other bits.
     private const ulong ReasonMask = 0x7FFFFF;
+
+    static LibCrypto() => OpenSslFiles.ResolveImports();
 
     /// <summary>Returns the reason of the thread's last error, or 0 if there is none. Clears the thread's errors.</summary>
     public static int TakeReason()

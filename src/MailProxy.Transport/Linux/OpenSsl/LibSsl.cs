@@ -1,7 +1,7 @@
 namespace MailProxy.Transport.Linux.OpenSsl;
 
 /// <summary>
-/// Functions of OpenSSL 3's libssl. Functions and constants have the names of OpenSSL's manual. The numbers are from openssl/ssl.h, tls1.h and sslerr.h, and
+/// Functions of OpenSSL's libssl. Functions and constants have the names of OpenSSL's manual. The numbers are from openssl/ssl.h, tls1.h and sslerr.h, and
 /// are part of the library's binary interface.
 /// </summary>
 internal static unsafe partial class LibSsl
@@ -66,10 +66,12 @@ internal static unsafe partial class LibSsl
     // OpenSSL reserves index 0 of the extra data for the application, as in SSL_CTX_set_app_data and SSL_set_app_data.
     public const int ApplicationData = 0;
 
-    public const string Name = "libssl.so.3";
+    public const string Name = "libssl";
 
     /// <summary>Keeps OpenSSL usable while the process exits, because connections are still served during that time.</summary>
     public const ulong OPENSSL_INIT_NO_ATEXIT = 0x00080000;
+
+    static LibSsl() => OpenSslFiles.ResolveImports();
 
     [LibraryImport(Name)] public static partial int OPENSSL_init_ssl(ulong options, nint settings);
     [LibraryImport(Name)] public static partial nint TLS_server_method();
@@ -138,6 +140,10 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Name)] public static partial int SSL_get_ex_data_X509_STORE_CTX_idx();
     [LibraryImport(Name)] public static partial int SSL_session_reused(nint session);
     [LibraryImport(Name)] public static partial int SSL_set_session(nint session, SafeSslTicket ticket);
+    [LibraryImport(Name)] public static partial nint SSL_get_session(nint session);
+    [LibraryImport(Name)] public static partial int SSL_CTX_set_session_ticket_cb(SafeSslContext context, nint issuing, nint offered, nint argument);
+    [LibraryImport(Name)] public static partial int SSL_SESSION_set1_ticket_appdata(nint ticket, void* data, nuint length);
+    [LibraryImport(Name)] public static partial int SSL_SESSION_get0_ticket_appdata(nint ticket, void** data, nuint* length);
     [LibraryImport(Name)] public static partial void SSL_SESSION_free(nint ticket);
     [LibraryImport(Name)] public static partial int SSL_SESSION_is_resumable(nint ticket);
     [LibraryImport(Name)] public static partial nuint SSL_SESSION_get_ticket_lifetime_hint(nint ticket);

@@ -9,11 +9,6 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 /// </summary>
 internal sealed unsafe class OpenSslClientContext
 {
-    // The time after which a server's certificate is verified again, unless it expires earlier. A resumed handshake does not check the certificate, and yet
-    // provides a new ticket for the next handshake. Without a time limit the certificate would never be checked again (RFC 8446 4.6.1). Two hours is also the
-    // usual lifetime of servers' tickets.
-    private static readonly TimeSpan VerifyAgainAfter = TimeSpan.FromHours(2);
-
     private static readonly ConditionalWeakTable<TlsClientSettings, OpenSslClientContext> Known = [];
 
     private readonly SafeSslContext _context = SafeSslContext.Create(TLS_client_method(), ClientLibrary.Handle);
@@ -102,9 +97,8 @@ internal sealed unsafe class OpenSslClientContext
             return false;
         }
 
-        var latest = (_time.GetUtcNow() + VerifyAgainAfter).ToUnixTimeSeconds();
         var session = X509_STORE_CTX_get_ex_data(verification, SSL_get_ex_data_X509_STORE_CTX_idx());
-        _ = SSL_set_ex_data(session, ApplicationData, (nint)Math.Min(latest, Math.Min(expiresAt, _ownExpiresAt)));
+        _ = SSL_set_ex_data(session, ApplicationData, (nint)VerifiedUntil.Of(Math.Min(expiresAt, _ownExpiresAt), _time.GetUtcNow()));
         return true;
     }
 

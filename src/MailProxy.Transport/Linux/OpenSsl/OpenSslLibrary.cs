@@ -7,7 +7,7 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 /// <summary>Checks this system's OpenSSL before the first handshake.</summary>
 internal static class OpenSslLibrary
 {
-    private const string Advice = "install OpenSSL 3 (on Debian the package libssl3) or use Transport: portable.";
+    private const string Advice = "install OpenSSL 3 or 4 (on Debian the package libssl3) or use Transport: portable.";
 
     // OPENSSL_VERSION_NUMBER of 3.0.0: major (4 bits), minor (8), zero (8), patch (8), zero (4).
     private const ulong Oldest = 0x3000_0000;
@@ -32,9 +32,9 @@ internal static class OpenSslLibrary
         var loaded = new Dictionary<string, nint>();
         foreach (var library in new[] { LibSsl.Name, LibCrypto.Name })
         {
-            if (!NativeLibrary.TryLoad(library, out var handle))
+            if (!NativeLibrary.TryLoad(OpenSslFiles.Of(library), out var handle))
             {
-                return $"{library} was not found; {Advice}";
+                return $"{OpenSslFiles.Of(library)} was not found; {Advice}";
             }
 
             loaded[library] = handle;

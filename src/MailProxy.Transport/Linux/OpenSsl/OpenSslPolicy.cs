@@ -35,7 +35,7 @@ internal static unsafe class OpenSslPolicy
         {
             if (policy.Curves is not null && SSL_CTX_ctrl(context, SSL_CTRL_SET_GROUPS_LIST, 0, (nint)curves) != 1)
             {
-                errors.Add($"{nameof(policy.Curves)}: this system's OpenSSL does not know all of '{policy.Curves}'. Write them like X25519:P-256:P-384.");
+                errors.Add($"{nameof(policy.Curves)}: this system's OpenSSL does not know all of '{policy.Curves}'. X25519MLKEM768 needs version 3.5.");
             }
         }
 

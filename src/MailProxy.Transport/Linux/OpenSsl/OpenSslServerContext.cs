@@ -27,7 +27,7 @@ internal sealed unsafe class OpenSslServerContext
     private OpenSslServerContext(TlsServerSettings settings, TimeProvider time)
     {
         Protocols = [.. settings.ApplicationProtocols.Select(Encoding.ASCII.GetBytes)];
-        Tickets = settings.ClientAuthorities is null ? settings.TicketKeys ?? TicketKeys.Generate(time) : null;
+        Tickets = settings.ClientTrust is null ? settings.TicketKeys ?? TicketKeys.Generate(time) : null;
         (_staples, _time) = (settings.Staples, time);
         _number = CallbackTargets<OpenSslServerContext>.Add(this);
         _certificates = new(settings, certificates => ContextOf(certificates, settings));
@@ -41,8 +41,10 @@ internal sealed unsafe class OpenSslServerContext
     /// <summary>The supported ALPN names, in order of preference.</summary>
     public IReadOnlyList<byte[]> Protocols { get; }
 
-    /// <summary>The keys of session tickets. Null if client certificates are requested, because tickets are then disabled.</summary>
+    /// <summary>The keys of session tickets. Null if there is a <see cref="ClientTrust"/>, which needs the chain that only a full handshake has.</summary>
     public TicketKeys? Tickets { get; }
+
+    public DateTimeOffset Now => _time.GetUtcNow();
 
     /// <summary>
     /// Returns the contexts for these settings. Throws <see cref="System.Security.Cryptography.CryptographicException"/> if OpenSSL refuses a certificate or
@@ -69,17 +71,16 @@ internal sealed unsafe class OpenSslServerContext
     public byte[]? StapleOf(nint certificate) =>
         _thumbprints.TryGetValue(certificate, out var thumbprint) ? _staples?.Find(thumbprint, _time.GetUtcNow()) : null;
 
-    private static void ApplyClientPolicy(SafeSslContext context, TlsServerSettings settings)
+    private void ApplyClientPolicy(SafeSslContext context, TlsServerSettings settings)
     {
+        _ = SSL_CTX_set_num_tickets(context, Tickets is null ? 0 : TicketCount);
+        _ = SSL_CTX_set_options(context, Tickets is null ? SSL_OP_NO_TICKET : 0);
         if (settings.ClientAuthorities is null)
         {
-            _ = SSL_CTX_set_num_tickets(context, TicketCount);
             return;
         }
 
-        // A resumed session skips the check of the client's certificate. If a certificate is requested, every handshake must therefore be a full one.
-        _ = SSL_CTX_set_num_tickets(context, 0);
-        _ = SSL_CTX_set_options(context, SSL_OP_NO_TICKET);
+        ClientTicketCallbacks.Set(context, _number);
         _ = SSL_CTX_ctrl(context, SSL_CTRL_SET_MAX_CERT_LIST, HandshakeSize.MostInMessage, 0);
         context.Trust(settings.ClientAuthorities, sendNames: true);
         var mode = SSL_VERIFY_PEER | (settings.RequireClientCertificate ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0);

@@ -10,8 +10,6 @@ internal sealed class VerifiedCertificate
 {
     private static readonly EqualityComparer<byte[]> SameOctets = EqualityComparer<byte[]>.Create((one, other) => one.AsSpan().SequenceEqual(other));
 
-    private static readonly nint Epoch = ASN1_TIME_set(0, 0);
-
     private volatile Verdict? _last;
 
     /// <summary>Returns when the first certificate of the chain expires, in seconds since 1970, or null if the chain is refused.</summary>
@@ -38,23 +36,9 @@ internal sealed class VerifiedCertificate
             return null;
         }
 
-        var expiresAt = ExpiryOf(X509_STORE_CTX_get0_chain(verification));
+        var expiresAt = VerifiedUntil.ExpiryOf(X509_STORE_CTX_get0_chain(verification));
         _last = shown is [{ Length: > 0 }, ..] ? new(shown, second, expiresAt) : null;
         return expiresAt;
-    }
-
-    private static unsafe long ExpiryOf(nint chain)
-    {
-        var earliest = long.MaxValue;
-        for (var i = 0; i < OPENSSL_sk_num(chain); i++)
-        {
-            // A date that cannot be read leaves both at 0, which has long passed.
-            var (days, seconds) = (0, 0);
-            _ = ASN1_TIME_diff(&days, &seconds, Epoch, X509_get0_notAfter(OPENSSL_sk_value(chain, i)));
-            earliest = Math.Min(earliest, (days * TimeSpan.SecondsPerDay) + seconds);
-        }
-
-        return earliest;
     }
 
     private sealed record Verdict(byte[][] Chain, long Second, long ExpiresAt);

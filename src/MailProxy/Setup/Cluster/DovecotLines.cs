@@ -93,6 +93,8 @@ internal static class DovecotLines
               acl_user = %u
             }
 
+            {{SharedLogins("service_count = 0\n  vsz_limit = 0")}}
+
             {{Ports(machine, "address", $"ssl_cert = <{Installed}/dovecot.crt\n  ssl_key = <{Installed}/dovecot.key")}}
             """);
         folder.Add($"{Folder}/2.4.conf", $$"""
@@ -122,6 +124,8 @@ internal static class DovecotLines
               }
             }
 
+            {{SharedLogins("restart_request_count = unlimited\n  vsz_limit = unlimited")}}
+
             {{Ports(machine, "listen", $"ssl_server_cert_file = {Installed}/dovecot.crt\n  ssl_server_key_file = {Installed}/dovecot.key")}}
             """);
     }
@@ -134,6 +138,17 @@ internal static class DovecotLines
     // The server's own address lets its administrator try the account.
     private static IEnumerable<string> MasterClientsOf(ClusterFile cluster, ClusterMachine dovecot) =>
         cluster.Machines.Where(machine => machine.RunsProxy).Append(dovecot).SelectMany(machine => machine.Addresses);
+
+    // These lines come last, so any figure for vsz_limit could lower the operator's own.
+    private static string SharedLogins(string settings) => $$"""
+        # Sessions share the login processes, whose memory client_limit bounds. Only such a process can resume the proxies' TLS sessions.
+        service imap-login {
+          {{settings}}
+        }
+        service pop3-login {
+          {{settings}}
+        }
+        """;
 
     private static string Ports(ClusterMachine machine, string listen, string certificate) => $$"""
         # A new proxy or certificate needs a reload, which must not end the sessions.

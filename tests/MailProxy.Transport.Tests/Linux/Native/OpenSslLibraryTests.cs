@@ -22,7 +22,8 @@ public sealed class OpenSslLibraryTests
     [InlineData(0x30000000)]
     [InlineData(0x300000B0)]
     [InlineData(0x30500010)]
-    public void A_complete_library_of_version_3_is_accepted(ulong version) => Assert.Null(OpenSslLibrary.ProblemWith((_, _) => true, () => version));
+    [InlineData(0x40000010)]
+    public void A_complete_library_of_version_3_or_4_is_accepted(ulong version) => Assert.Null(OpenSslLibrary.ProblemWith((_, _) => true, () => version));
 
     [Fact]
     public void Clients_have_a_library_context_of_their_own_before_version_3_2()
@@ -33,7 +34,7 @@ public sealed class OpenSslLibraryTests
 
     [Fact]
     public void A_missing_function_is_named() => Assert.Equal(
-        "This system's OpenSSL lacks SSL_CTX_set_tlsext_ticket_key_evp_cb; install OpenSSL 3 (on Debian the package libssl3) or use Transport: portable.",
+        "This system's OpenSSL lacks SSL_CTX_set_tlsext_ticket_key_evp_cb; install OpenSSL 3 or 4 (on Debian the package libssl3) or use Transport: portable.",
         OpenSslLibrary.ProblemWith((_, name) => name != "SSL_CTX_set_tlsext_ticket_key_evp_cb", () => Good));
 
     [Fact]
@@ -47,6 +48,6 @@ public sealed class OpenSslLibraryTests
     [InlineData(0x1010117F, "1.1")]
     [InlineData(0x2080000F, "2.8")]
     public void The_version_of_an_older_library_is_named(ulong version, string told) => Assert.Equal(
-        $"This system's OpenSSL is version {told}; install OpenSSL 3 (on Debian the package libssl3) or use Transport: portable.",
+        $"This system's OpenSSL is version {told}; install OpenSSL 3 or 4 (on Debian the package libssl3) or use Transport: portable.",
         OpenSslLibrary.ProblemWith((_, _) => true, () => version));
 }
