@@ -11,6 +11,7 @@ import typing
 import urllib.request
 
 import cgroup
+import hashed_users
 import peers
 from rigs.ports import listens
 from rigs.processes import running, wait_for_port
@@ -25,6 +26,7 @@ class Case(typing.NamedTuple):
     listener: str
     is_deployed: bool = False
     resumes: bool = False
+    scheme: str | None = None  # of hashed_users
 
     @property
     def holds_sessions(self) -> bool:
@@ -48,7 +50,8 @@ class LoadedProxy:
 
     def load(self, case: Case, seconds: float) -> Figures:
         self._tickets(case.resumes)
-        with self._loadgen(case, {"bulk": 4, "mail": 20}.get(case.mode, 50), seconds) as load:
+        clients = hashed_users.USERS if case.scheme else {"bulk": 4, "mail": 20}.get(case.mode, 50)
+        with self._loadgen(case, clients, seconds) as load:
             load.stdout.readline()
             logged, before = self.setup.log.stat().st_size, self.group.cpu_us()
             self._go_on(load)
@@ -96,6 +99,7 @@ class LoadedProxy:
             while perf.poll() is None and not (data.exists() and data.stat().st_size):
                 time.sleep(0.05)
             load()
+            load()
             perf.send_signal(signal.SIGINT)
         for line in subprocess.check_output(["perf", "report", "-q", "--stdio", "--sort", "dso", "-i", data], text=True).splitlines():
             if "%" in line:
@@ -114,8 +118,9 @@ class LoadedProxy:
         protocol = "smtp" if case.listener in ("submission", "mx") else case.listener
         tls = "resumed" if case.resumes else "tls" if case.listener == "imaps" else "plain"
         port = (self.setup.ports | (self.setup.bulk_ports if case.mode == "bulk" else {}))[case.listener]
+        users = {"LOADGEN_USERS": str(hashed_users.USERS), "LOADGEN_DOMAIN": hashed_users.domain_of(case.scheme)} if case.scheme else {}
         return subprocess.Popen([self.setup.keys / "loadgen", case.mode, protocol, str(port), str(clients), str(seconds), tls],
-                                stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=os.environ | {"LOADGEN_MARKS": "1"})
+                                stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=os.environ | users | {"LOADGEN_MARKS": "1"})
 
     @staticmethod
     def _go_on(load: subprocess.Popen) -> str:

@@ -4,6 +4,8 @@ import json
 import os
 import pathlib
 
+import hashed_users
+import rigs.debian
 import rigs.dovecot
 import rigs.haproxy
 import rigs.nginx
@@ -22,6 +24,7 @@ class Setup:
     folder: pathlib.Path
     keys: pathlib.Path
     is_deployed: bool
+    has_hashes: bool = False  # the proxy checks the passwords of hashed_users
     ports: dict[str, int] = dataclasses.field(default_factory=lambda: {name: free_port() for name in (*LISTENERS, "metrics")})
     store: dict[str, int] = dataclasses.field(default_factory=lambda: {name: free_port() for name in STORE_PORTS})
     bulk_ports: dict[str, int] = dataclasses.field(default_factory=dict)  # for a proxy that needs other settings for large transfers
@@ -55,14 +58,24 @@ def mailproxy(setup: Setup, command: list[str], agent: Consul | None) -> list:
     agent.ask("catalog/register", {"Node": name, "Address": "127.0.0.1",
                                    "Service": {"ID": "store-1", "Service": name, "Meta": {"imaps": str(setup.store["imaps"]), "tls": "implicit"}}})
     agent.put({f"{name}/slots": json.dumps({"count": 4096, "ranges": [{"from": 0, "to": 4095, "store": "store-1"}]})})
+    directory: dict = {"Provider": "static", "Static": {"Password": "{PLAIN}secret"}}
+    if setup.has_hashes:
+        users = {"domains": list(map(hashed_users.domain_of, hashed_users.SCHEMES)),
+                 "users": [{"name": user, "password": hashed} for user, hashed in hashed_users.hashes().items()]}
+        directory = {"Provider": "file", "File": {"Path": str(setup.write("users.json", json.dumps(users)))}, "Cache": {"Positive": "00:00:00"}}
     return [*command[:command.index("proxy")], "proxy", "--config", setup.write("proxy.json", json.dumps({
         "Node": {"Name": name, "HostName": "mail.example.org", "Address": "127.0.0.1"},
         "Listeners": [{"Protocol": "imap", "Address": "127.0.0.1", "Port": setup.ports["imaps"], "Tls": "implicit"}],
         "Tls": {"Certificate": f"{keys}/proxy.crt", "Key": f"{keys}/proxy.key"},
-        "Directory": {"Provider": "static", "Static": {"Password": "{PLAIN}secret"}},
+        "Directory": directory,
         "Consul": {"Address": f"127.0.0.1:{agent.port}", "Prefix": name, "StoreServiceName": name},
         "Stores": {"Login": "external", "Tls": {"Authorities": f"{keys}/ca.crt", "ClientCertificate": f"{keys}/client.crt", "ClientKey": f"{keys}/client.key"}},
         "Http": {"Admin": f"127.0.0.1:{setup.ports['metrics']}"}, "AccessLog": {"Target": str(setup.log)}, "Log": {"Level": "warning"}}))]
+
+
+def mailproxy_in(setup: Setup, root: pathlib.Path, program: pathlib.Path, command: list[str], agent: Consul | None) -> list:
+    """Runs the packed program with the libraries of the Debian in the folder `root`."""
+    return [*rigs.debian.within(root, setup.keys, program), *mailproxy(setup, command, agent)]
 
 
 def haproxy(setup: Setup, root: pathlib.Path | None = None) -> list:
@@ -123,13 +136,16 @@ disable_plaintext_auth = no
 mail_max_userip_connections = 0
 submission_relay_host = 127.0.0.1
 default_client_limit = {2 * CONNECTIONS}
-passdb {{
-  driver = static
-  args = nopassword=y proxy=y {host} pass=secret
-}}
 """
+    if setup.has_hashes:
+        users = setup.write("passwd", "".join(f"{user}:{hashed}\n" for user, hashed in hashed_users.hashes().items()))
+        fields = f"proxy=y {host} port={setup.store['imaps']} pass=secret"
+        text += f"auth_cache_size = 10M\npassdb {{\n  driver = passwd-file\n  args = {users}\n  default_fields = {fields}\n}}\n"
+    else:
+        text += f"passdb {{\n  driver = static\n  args = nopassword=y proxy=y {host} pass=secret\n}}\n"
     for protocol, (to, listeners) in services.items():
-        text += f"protocol {protocol} {{\n  passdb {{\n    driver = static\n    args = nopassword=y proxy=y {host} port={setup.store[to]} pass=secret\n  }}\n}}\n"
+        if not setup.has_hashes:
+            text += f"protocol {protocol} {{\n  passdb {{\n    driver = static\n    args = nopassword=y proxy=y {host} port={setup.store[to]} pass=secret\n  }}\n}}\n"
         text += f"service {protocol}-login {{\n  service_count = 0\n  process_min_avail = {os.cpu_count()}\n  process_limit = {os.cpu_count()}\n"
         text += f"  client_limit = {CONNECTIONS}\n  vsz_limit = 8G\n"
         text += "".join(f"  inet_listener {name} {{\n    port = {setup.ports[name]}\n  }}\n" for name in listeners) + "}\n"

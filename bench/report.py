@@ -58,10 +58,10 @@ def bars(title: str, values: dict[str, float], logarithmic: bool) -> str:
 
 
 def picture(path: pathlib.Path, title: str, plots: dict[str, dict[str, float]], marked: str | None = None):
-    """Writes an SVG file with a bar chart for each title, three in a row. If a name is marked, the other bars are grey."""
+    """Writes an SVG file with a bar chart for each title, three in a row. If `marked` is given, the bars whose names do not begin with it are grey."""
     height = ROW * (2 + max(map(len, plots.values())))
     charts = [f'<g transform="translate({10 + index % 3 * 300},{62 + index // 3 * height})"><text y="-7" font-weight="600">{html.escape(name)}</text>'
-              f'{_shapes(values, False, left=100, marked=marked)}</g>' for index, (name, values) in enumerate(plots.items())]
+              f'{_shapes(values, False, left=104, marked=marked)}</g>' for index, (name, values) in enumerate(plots.items())]
     path.parent.mkdir(parents=True, exist_ok=True)
     path.write_text(f'<svg xmlns="http://www.w3.org/2000/svg" role="img" viewBox="0 0 910 {32 + height * math.ceil(len(plots) / 3)}" font-family="sans-serif" font-size="12">'
                     f'<title>{html.escape(title)}</title><style>g rect {{ fill: #2f6fb3 }} g .other {{ fill: #999 }} line {{ stroke: #999 }}</style>'
@@ -76,7 +76,7 @@ def _shapes(values: dict[str, float], logarithmic: bool, left: int = 175, marked
     most = max(map(scale, values.values())) or 1
     shapes = [f'<line x1="{(x := left + width * power / most):.1f}" x2="{x:.1f}" y2="{ROW * len(values)}"/>' for power in range(int(most) + 1 if logarithmic else 1)]
     for index, (name, value) in enumerate(values.items()):
-        length, y, kind = max(0, width * scale(value) / most), index * ROW, "" if marked in (None, name) else ' class="other"'
+        length, y, kind = max(0, width * scale(value) / most), index * ROW, "" if name.startswith(marked or "") else ' class="other"'
         shapes.append(f'<text x="{left - 6}" y="{y + 14}" text-anchor="end">{html.escape(name)}</text><rect{kind} x="{left}" y="{y + 3}" width="{length:.1f}" height="14"/>'
                       f'<text x="{left + length + 5:.1f}" y="{y + 14}">{number(value)}</text>')
     return "".join(shapes)

@@ -3,6 +3,7 @@ using BenchmarkDotNet.Running;
 using MailProxy.Benchmarks;
 using MailProxy.Benchmarks.Scale;
 using MailProxy.Benchmarks.Servers;
+using MailProxy.Benchmarks.Sessions;
 
 switch (args)
 {
@@ -10,6 +11,8 @@ switch (args)
         return await ScriptConsul.RunAsync(int.Parse(port, CultureInfo.InvariantCulture));
     case ["scale", var forProxies, var forCommands]:
         return await ScaleRun.RunAsync(forProxies, forCommands);
+    case ["sessions", var configuration, var count]:
+        return await SessionsInMemory.RunAsync(configuration, int.Parse(count, CultureInfo.InvariantCulture));
     case ["many-servers"]:
         return ManyServers.Run(Console.Out);
 }

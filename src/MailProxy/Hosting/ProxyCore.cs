@@ -14,7 +14,8 @@ internal sealed class ProxyCore
     private readonly UserSample _knownUsers;
 
     /// <param name="startRouting">Called when it is the turn of <see cref="Routing"/> to start.</param>
-    public ProxyCore(NodeParts parts, ProxyConfig config, Action startRouting, ILoggerFactory loggers, TimeProvider time)
+    /// <param name="transport">Null for the one that the configuration names.</param>
+    public ProxyCore(NodeParts parts, ProxyConfig config, Action startRouting, ILoggerFactory loggers, TimeProvider time, IMailTransport? transport)
     {
         (Config, Loggers, Time) = (config, loggers, time);
         Logger = loggers.CreateLogger<ProxyNode>();
@@ -39,7 +40,7 @@ internal sealed class ProxyCore
 
         // The transports come before everything that opens connections. HTTP gets a separate transport with separate threads, because a web request can take
         // much longer than a mail command and would delay mail sessions.
-        Transport = parts.Add(TransportFactory.Create(config.Transport, time, Logger, Given));
+        Transport = transport ?? parts.Add(TransportFactory.Create(config.Transport, time, Logger, Given));
         HttpTransport = parts.Add(Transport is LinuxTransport && !string.IsNullOrEmpty(config.Http.Listen)
             ? new LinuxTransport(time, Logger, mayRing: config.Transport != TransportKind.Epoll) { Given = Given }
             : null);

@@ -27,10 +27,11 @@ internal sealed class ProxyHost : INode
     private ProxyRegistration? _registration;
     private bool _hasServedUsers;
 
-    private ProxyHost(NodeParts parts, ProxyConfig config, ConfigSource<ProxyConfig>? source, ILoggerFactory loggers, TimeProvider time)
+    private ProxyHost(
+        NodeParts parts, ProxyConfig config, ConfigSource<ProxyConfig>? source, ILoggerFactory loggers, TimeProvider time, IMailTransport? transport = null)
     {
         (_parts, _config) = (parts, config);
-        _core = new ProxyCore(parts, config, StartRouting, loggers, time);
+        _core = new ProxyCore(parts, config, StartRouting, loggers, time, transport);
         var access = parts.Add(config.Admin.IsOn ? new AdminAccess(config.Admin, _core.Logger, time) : null);
         _state = new ProxyState(parts, _core, access, source);
 
@@ -88,14 +89,20 @@ internal sealed class ProxyHost : INode
         _ = new ProxyHost(parts, config, null, NullLoggerFactory.Instance, TimeProvider.System);
     }
 
+    public static Task<INode> StartAsync(
+        ProxyConfig config, ConfigSource<ProxyConfig>? source, ILoggerFactory loggers, bool ownsLoggers, TimeProvider time, CancellationToken stop) =>
+        StartAsync(config, source, loggers, ownsLoggers, time, transport: null, stop);
+
+    /// <param name="transport">Null for the one that the configuration names.</param>
     public static async Task<INode> StartAsync(
-        ProxyConfig config, ConfigSource<ProxyConfig>? source, ILoggerFactory loggers, bool ownsLoggers, TimeProvider time, CancellationToken cancellationToken)
+        ProxyConfig config, ConfigSource<ProxyConfig>? source, ILoggerFactory loggers, bool ownsLoggers, TimeProvider time, IMailTransport? transport,
+        CancellationToken cancellationToken)
     {
         var parts = new NodeParts();
         parts.Add(ownsLoggers ? loggers : null);
         try
         {
-            var host = new ProxyHost(parts, config, source, loggers, time);
+            var host = new ProxyHost(parts, config, source, loggers, time, transport);
             await host.StartAsync(ownsProcess: ownsLoggers, cancellationToken);
             return host;
         }
