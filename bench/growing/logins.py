@@ -138,7 +138,8 @@ def starttls_with_rsa(site: Site, size: int) -> None:
             imap.encrypt(context)
             imap.ask(f"a LOGIN {user(number)} secret", "a OK")
 
-    settings = {"Tls": {"Certificate": "rsa.crt", "Key": "rsa.key"}, "Listeners": [{"Protocol": "imap", "Port": IMAP, "Tls": "starttls"}]}
+    settings: dict[str, object] = {
+        "Tls": {"Certificate": "rsa.crt", "Key": "rsa.key"}, "Listeners": [{"Protocol": "imap", "Port": IMAP, "Tls": "starttls"}]}
     _measure(site, "STARTTLS with RSA", size, ANY_USER | settings, encrypted)
 
 

@@ -50,5 +50,5 @@ def audit(site: Site, size: int) -> None:
     site.start_proxy(ANY_USER)
     with site.measuring("changes by the API"):
         for number in range(size):
-            site.ask(f"/api/v1/users/{user(number)}/flush", "POST")
+            site.ask(f"/api/v1/users/{user(number)}/sessions", "DELETE")
     site.time_command("audit", "--limit", "1000", shows=user(size - 1), exits=(0, 1), row="`audit`")

@@ -21,7 +21,8 @@ ANY_STATUS = 0, 1, 2
 def _open(site: Site, size: int, settings: Mapping[str, object]) -> None:
     site.register_fake_stores("imap")
     site.configure_proxy({**site.stack.enter_context(directories.users_file(site.folder, size)), **settings})
-    node = site.start_node(["dotnet", BENCHMARKS, "sessions", site.folder / "proxy.json", str(size)], ADMIN, "proxy.log")
+    # Each method is compiled once, at its first call. Compiling again in the background would hide what a look costs.
+    node = site.start_node(["env", "DOTNET_TieredCompilation=0", "dotnet", BENCHMARKS, "sessions", site.folder / "proxy.json", str(size)], ADMIN, "proxy.log")
     wait_for("the sessions", lambda: node.poll() is not None or "ready\n" in Path("proxy.log").read_text(), 600)
     require(node.poll() is None, Path("proxy.log").read_text()[-2000:])
 

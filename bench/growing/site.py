@@ -28,7 +28,7 @@ PROXY: dict[str, object] = {
     "Stores": {"Login": "master", "MasterUser": "mailproxy", "MasterPasswordFile": "doveadm.password"},
     "Admin": {"Port": ADMIN, "TokenFile": "admin.token", "AuditFile": "audit.jsonl", "SetAsideFolder": "set-aside"},
     "Routing:LastGood:File": "routes.json", "Rehearsal": "0s", "Log:Level": "error"}
-ANY_USER = {"Directory:Provider": "static", "Directory:Static": {"Password": "{PLAIN}secret", "Domains": ["example.org"]}}
+ANY_USER: dict[str, object] = {"Directory:Provider": "static", "Directory:Static": {"Password": "{PLAIN}secret", "Domains": ["example.org"]}}
 
 
 @dataclass(frozen=True)

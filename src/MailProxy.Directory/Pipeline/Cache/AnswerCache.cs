@@ -15,7 +15,15 @@ internal sealed class AnswerCache<TKey, TAnswer>(DirectoryCacheOptions options, 
     private readonly ConcurrentLru<TKey, Kept<TAnswer>> _good = new(Environment.ProcessorCount, options.Capacity, comparer);
     private readonly ConcurrentLru<TKey, Kept<TAnswer>> _refusals = new(Environment.ProcessorCount, Math.Max(16, options.Capacity / RefusalShare), comparer);
 
-    public bool HasGood => _good.Count > 0;
+    // The cache's Count visits every entry.
+    public bool HasGood
+    {
+        get
+        {
+            using var entries = _good.GetEnumerator();
+            return entries.MoveNext();
+        }
+    }
 
     /// <summary>Finds an answer that is new enough, so that the directory need not be asked.</summary>
     public bool TryGetFresh(TKey key, [NotNullWhen(true)] out Kept<TAnswer>? kept) =>

@@ -45,7 +45,7 @@ internal sealed class CachingDirectory : DelegatingDirectory
         ? $"{Inner.Unreadiness}; users who logged in at this node before can log in, by cached answers up to {_options.LastGood:c} old"
         : Inner.Notice;
 
-    private bool ServesLastGood => _options.LastGood > TimeSpan.Zero && _verdicts.HasGood && Inner.Unreadiness is not null;
+    private bool ServesLastGood => _options.LastGood > TimeSpan.Zero && Inner.Unreadiness is not null && _verdicts.HasGood;
 
     public override ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
