@@ -5,6 +5,13 @@ public abstract record Answer
 {
     internal virtual int ExitCode => IsGood && Silent.Count == 0 && Unreached is null && !Losses.Any() ? 0 : 1;
 
+    internal virtual Outcome Outcome => (ExitCode, IsGood) switch
+    {
+        (0, _) => Outcome.Done,
+        (_, true) => Outcome.DoneInPart,
+        _ => Outcome.Failed,
+    };
+
     /// <summary>A sentence about the proxies that have missed a change in Consul, or null if none has.</summary>
     internal string? Unreached { get; init; }
 
@@ -42,7 +49,12 @@ public sealed record Ended(bool IsDone) : Answer
 {
     internal IReadOnlyList<UnansweredProxy> Unanswered { get; init; } = [];
 
+    /// <summary>True if an operator has stopped the job before it was done.</summary>
+    internal bool IsStopped { get; init; }
+
     internal override bool IsGood => IsDone;
+
+    internal override Outcome Outcome => IsStopped ? Outcome.Stopped : base.Outcome;
 
     internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
 

@@ -20,6 +20,9 @@ internal sealed record Operation(
     /// <summary>True if a node runs this as a job, which outlives its client.</summary>
     public bool IsJob => Interruption != Interruption.EndsProcess;
 
+    /// <summary>The role that may ask for this, unless a request only looks.</summary>
+    public AdminRole LeastRole { get; init; } = Effect == Effect.Looks ? AdminRole.Reader : AdminRole.Operator;
+
     public IReadOnlyList<Parameter> Parameters => Parameter.Of(RequestType);
 
     public static Operation Of<TRequest, TAnswer>(

@@ -28,11 +28,11 @@ internal static class OperationTable
         Operation.Of<StatusRequest, StatusAnswer>(
             "status", "List what is wrong. Exit code: 0 ok, 1 warning, 2 critical, 3 unknown.", Effect.Looks, StatusOperation.LookAsync,
             new ApiRoute("GET", "/status", "List what is wrong, who feels it, since when, and what to do.")) with { FailureCode = StatusAnswer.Unknown },
-        Operation.Of<MailRequest, MailAnswer>(
+        ForSupport(Operation.Of<MailRequest, MailAnswer>(
             "mail", "Find out what became of a message, at all proxies.", Effect.ShowsMail, MailOperations.SearchAsync,
             new ApiRoute(
-                "GET", "/mail", "Find out what became of a message. Needs the full token.", "to", "from", "message-id", "since", "until", "limit",
-                "fate", "store", "client", "zone")),
+                "GET", "/mail", "Find out what became of a message. Needs a token for support, or the full one.", "to", "from", "message-id", "since", "until", "limit",
+                "fate", "store", "client", "zone"))),
         Operation.Of<SendersRequest, SendersAnswer>(
             "senders", "List the users who sent to most recipients in other domains in the last hour.", Effect.Looks, MailOperations.ListSendersAsync,
             new ApiRoute("GET", "/senders", "List the users who sent to most recipients in other domains in the last hour.", "limit")),
@@ -74,12 +74,12 @@ internal static class OperationTable
         Operation.Of<FindUsersRequest, FoundUsers>(
             "user find", "List users by a part of their name.", Effect.Looks, UserOperations.FindAsync,
             new ApiRoute("GET", "/users", "List users by a part of their name.", "details") { Needs = ["part"] }),
-        Operation.Of<LockUserRequest, LockAnswer>(
+        ForSupport(Operation.Of<LockUserRequest, LockAnswer>(
             "user lock", "Stop a user's logins and sending on all proxies, and end the sessions. Mail still arrives.", Effect.Changes, LockOperations.SetUserAsync,
-            new ApiRoute("POST", "/users/{user}/lock", "Stop a user's logins and sending, and end the sessions.", "reason")),
-        Operation.Of<UnlockUserRequest, LockAnswer>(
+            new ApiRoute("POST", "/users/{user}/lock", "Stop a user's logins and sending, and end the sessions.", "reason"))),
+        ForSupport(Operation.Of<UnlockUserRequest, LockAnswer>(
             "user unlock", "Let a locked user log in again.", Effect.Changes, LockOperations.SetUserAsync,
-            new ApiRoute("POST", "/users/{user}/unlock", "Let a locked user log in again.")),
+            new ApiRoute("POST", "/users/{user}/unlock", "Let a locked user log in again."))),
         Operation.Of<TestLoginRequest, TestLoginAnswer>(
             "user test", "Try a password or token at the directory, like a login. Asks for it (or reads a line of standard input).",
             Effect.TriesPassword, TestLoginOperation.TestAsync),
@@ -127,18 +127,18 @@ internal static class OperationTable
         Operation.Of<ReleaseUserRequest, HoldAnswer>(
             "user release", "End the hold of a user.", Effect.Changes, UserOperations.SetHoldAsync,
             new ApiRoute("POST", "/users/{user}/release", "End the hold of a user.")),
-        Operation.Of<UnblockRequest, UnblockAnswer>(
+        ForSupport(Operation.Of<UnblockRequest, UnblockAnswer>(
             "user unblock", "Accept logins again after too many wrong passwords, on all proxies.", Effect.Changes, UserOperations.UnblockAsync,
-            new ApiRoute("POST", "/users/{user}/unblock", "Accept a user's logins again after too many wrong passwords.", "client")),
+            new ApiRoute("POST", "/users/{user}/unblock", "Accept a user's logins again after too many wrong passwords.", "client"))),
 
         Operation.Of<SessionsRequest, SessionsAnswer>(
             "sessions", "List the sessions of all proxies, or end some.", Effect.Looks, SessionOperations.ListAsync,
             new ApiRoute("GET", "/sessions", "List the sessions of all proxies.", "node", "limit", "store", "client", "protocol"),
             new ApiRoute("GET", "/users/{user}/sessions", "List the sessions of a user.", "limit")),
-        Operation.Of<KickRequest, KickAnswer>(
+        ForSupport(Operation.Of<KickRequest, KickAnswer>(
             "sessions kick", "End all sessions of a user, or one session. Users can log in again at once.", Effect.Changes, SessionOperations.KickAsync,
             new ApiRoute("DELETE", "/sessions/{id}", "End one session."),
-            new ApiRoute("DELETE", "/users/{user}/sessions", "End all sessions of a user.")),
+            new ApiRoute("DELETE", "/users/{user}/sessions", "End all sessions of a user."))),
         Operation.Of<LoginsRequest, LoginsAnswer>(
             "logins", "Count the logins of the last hour, and why some have failed.", Effect.Looks, SessionOperations.CountLoginsAsync,
             new ApiRoute("GET", "/logins", "Count the logins of the last hour, minute by minute, with the reasons of those that failed.")),
@@ -255,12 +255,12 @@ internal static class OperationTable
             MoveOperations.MoveDomainAsync,
             ManyMoves("/domains/{domain}/move", "Move the users of a domain to a store, and then change the domain's key.") with { Needs = ["store"] })),
 
-        Operation.Of<LockDomainRequest, LockAnswer>(
+        ForSupport(Operation.Of<LockDomainRequest, LockAnswer>(
             "domain lock", "Stop the logins and the sending of all users of a domain, and end their sessions. Mail still arrives.", Effect.Changes,
-            LockOperations.SetDomainAsync, new ApiRoute("POST", "/domains/{domain}/lock", "Stop the logins and the sending of a domain's users.", "reason")),
-        Operation.Of<UnlockDomainRequest, LockAnswer>(
+            LockOperations.SetDomainAsync, new ApiRoute("POST", "/domains/{domain}/lock", "Stop the logins and the sending of a domain's users.", "reason"))),
+        ForSupport(Operation.Of<UnlockDomainRequest, LockAnswer>(
             "domain unlock", "End the lock of a domain. Locks of single users stay.", Effect.Changes, LockOperations.SetDomainAsync,
-            new ApiRoute("POST", "/domains/{domain}/unlock", "End the lock of a domain.")),
+            new ApiRoute("POST", "/domains/{domain}/unlock", "End the lock of a domain."))),
         Operation.Of<PinsRequest, PinsAnswer>(
             "pins", "List and count the pins, export them, or remove the needless ones.", Effect.Looks, PinOperations.ListAsync,
             new ApiRoute("GET", "/pins", "List and count the pins, and name those without effect.", "store", "limit", "no-check")),
@@ -281,7 +281,11 @@ internal static class OperationTable
             new ApiRoute("POST", "/jobs/{job}/stop", "Stop a job, and wait until it has ended.")),
     ];
 
-    public static Operation For(Request request) => All.First(operation => operation.RequestType == request.GetType());
+    public static Operation For(Request request) => For(request.GetType());
+
+    public static Operation For(Type request) => All.First(operation => operation.RequestType == request);
+
+    private static Operation ForSupport(Operation operation) => operation with { LeastRole = AdminRole.Support };
 
     private static Operation InLines(Operation operation) => operation with { Json = OperationJson.Line, TellsProgress = true };
 

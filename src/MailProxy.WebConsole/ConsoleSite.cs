@@ -17,7 +17,7 @@ public static class ConsoleSite
     public static void AddServices(IServiceCollection services, IOperations operations)
     {
         services.AddSingleton(operations).AddSingleton(TimeProvider.System).AddSingleton<SharedAnswers>();
-        services.AddScoped<OperatorClient>().AddScoped<BrowserClock>();
+        services.AddScoped<OperatorClient>().AddScoped<BrowserClock>().AddScoped<LastSearch>();
 
         // The data protection keys are needed only for pages that are currently open, so they need not outlive the process.
         services.AddDataProtection().UseEphemeralDataProtectionProvider();

@@ -57,13 +57,27 @@ internal sealed class FixedOperations : IOperations
     /// <summary>The proxies that do not tell their senders and users.</summary>
     public IReadOnlyList<UnansweredProxy> Unanswered { get; set; } = [];
 
+    /// <summary>Gets each request first. Null leads to the usual answer.</summary>
+    public Func<Request, Task<Answer>?> Instead { get; set; } = _ => null;
+
+    /// <summary>Each user's store.</summary>
+    public string Home { get; set; } = "store-1";
+
+    /// <summary>The store that an operator has taken offline.</summary>
+    public int Offline { get; set; } = 2;
+
     public MailRequest? LastSearch { get; private set; }
 
-    public AdminRole RoleOf(ClaimsPrincipal who) => who.IsInRole(nameof(AdminRole.Operator)) ? AdminRole.Operator : AdminRole.Reader;
+    public AdminRole RoleOf(ClaimsPrincipal who) => Enum.GetValues<AdminRole>().FirstOrDefault(role => who.IsInRole(role.ToString()));
 
     public async Task<Answer> RunAsync(Request request, ClaimsPrincipal who, Action<Answer> report, CancellationToken cancellationToken)
     {
         await Task.Yield();
+        if (Instead(request) is { } other)
+        {
+            return await other;
+        }
+
         return request switch
         {
             _ when Problem is { } problem => throw new OperationException(problem),
@@ -81,7 +95,7 @@ internal sealed class FixedOperations : IOperations
             {
                 Day = traffic.Day ? Samples(288, 300) : null,
             },
-            LocksRequest => new LocksAnswer(IsEmpty ? [] : [new("@old.example", "by ann at 03:00: unpaid", []), new(LongName, "by ann at 03:10", ["proxy-2"])], []),
+            LocksRequest => new LocksAnswer(IsEmpty ? [] : [new("@old.example", "by ann at 2027-01-05 03:00:00Z: unpaid", []), new(LongName, "by ann at 03:10", ["proxy-2"])], []),
             PinsRequest => new PinsAnswer(
                 IsEmpty ? 0 : 1, new Dictionary<string, int>(), new Dictionary<string, int>(), IsEmpty ? [] : [new(LongName, "store-2", "plain", null, null)]),
             SendersRequest => new SendersAnswer(
@@ -106,7 +120,7 @@ internal sealed class FixedOperations : IOperations
         [
             .. Enumerable.Range(0, 60).Select(index => new MailLine("proxy-1", new(
                 Then.AddMinutes(index), index % 3 == 0 ? MailFate.Refused : MailFate.Delivered, mail.To ?? "bob@example.org", "",
-                index == 58 ? "=1+1\u202e@example.net" : LongName, "", $"<b>{index}@example.net", "s1.1", "mx", "192.0.2.1",
+                index switch { 59 when mail.To == "bounces@example.org" => "", 58 => "=1+1\u202e@example.net", _ => LongName }, "", $"<b>{index}@example.net", "s1.1", "mx", "192.0.2.1",
                 "550 5.1.1 There is no such user here, and this answer is far too long for one line", "store-2", "down"))),
         ],
         false, [new("proxy-1", true, Then), new("proxy-2", false, null)], []);
@@ -141,7 +155,7 @@ internal sealed class FixedOperations : IOperations
         name, "0.1.0", "serving", IsReady: true, [new("certificates", null, "mail.pem ends in 3 days", NeedsCare: true)], 4321, 4000,
         new Dictionary<string, int>(), null);
 
-    private static StoreAnswer StoreWith(int number) => Store($"store-{number}", number == 2 ? StoreState.Offline : null);
+    private StoreAnswer StoreWith(int number) => Store($"store-{number}", number == Offline ? StoreState.Offline : null);
 
     private static StoreAnswer Store(string id, StoreState? set) =>
         new(id, "10.0.1.1", new Dictionary<string, int> { ["imaps"] = 993 }, StoreState.Online, set, "", 2000, []);
@@ -160,10 +174,11 @@ internal sealed class FixedOperations : IOperations
     private AdminLoginMinute Minute(int minute) => new(
         Then.AddMinutes(minute), 100, IsEmpty ? [] : new Dictionary<string, int> { ["bad_credentials"] = minute % 7, ["store_unreachable"] = minute > 50 ? 20 : 0 });
 
-    private static Ended Locate(string name, Action<Answer> report)
+    private Ended Locate(string name, Action<Answer> report)
     {
         Moves.Locating.StoreMail[] stores = [new("store-1") { Live = new(2, 1_000, Then) }];
-        report(new MoveAnswer(new Moves.Locating.UserLocation(name, Moves.Locating.LocateVerdict.Right, "store-1", stores, "The mail is at store-1."), ""));
+        var verdict = Home == "store-1" ? Moves.Locating.LocateVerdict.Right : Moves.Locating.LocateVerdict.Hidden;
+        report(new MoveAnswer(new Moves.Locating.UserLocation(name, verdict, Home, stores, "The mail is at store-1."), ""));
         return new(IsDone: true);
     }
 
@@ -171,7 +186,7 @@ internal sealed class FixedOperations : IOperations
         name, IsEmpty ? "none" : "bad_credentials", IsEmpty ? $"Nothing keeps {name} from logging in." : $"{name} sends a wrong password.",
         [
             new(
-                "proxy-1", name, new("active", "", []), [], JsonElement.Parse(Route), [], 2,
+                "proxy-1", name, new("active", "", []), [], JsonElement.Parse(Route.Replace("store-1", Home, StringComparison.Ordinal)), [], 2,
                 IsEmpty ? [] : [new(Then, Then, 3, "imaps", "192.0.2.1:5", name, "bad_credentials", "<script>alert(1)</script>", "Thunderbird", "s1")]),
         ],
         []);

@@ -24,6 +24,7 @@ public sealed class SignInTests(ConsoleBrowser browser) : IClassFixture<ConsoleB
         await page.CheckAccessAsync();
         await SignInAsync(page, "a-wrong-token-1234");
         await Assertions.Expect(page.Page.GetByRole(AriaRole.Alert)).ToHaveTextAsync("This is not the token of this proxy.");
+        await Assertions.Expect(page.Page.GetByLabel("Your name, for the log")).ToHaveValueAsync("Ann");
         await SignInAsync(page, Token);
         await Assertions.Expect(page.Page.GetByRole(AriaRole.Heading, new() { Level = 1 })).ToHaveTextAsync("Stores");
         await Assertions.Expect(page.Page.GetByText("Ann", new() { Exact = true })).ToBeVisibleAsync();

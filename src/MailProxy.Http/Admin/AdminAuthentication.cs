@@ -51,11 +51,14 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
             return;
         }
 
-        if (role == AdminRole.Reader && !IsOpenToReaders(context))
+        if (role < LeastRoleFor(context))
         {
-            var why = byToken is null
-                ? "a proxy may only look at other nodes: run this command at an operations node"
-                : "this token may only look: use the one in Admin:TokenFile";
+            var why = byToken switch
+            {
+                null => "a proxy may only look at other nodes: run this command at an operations node",
+                AdminRole.Support => "this token is for support, which may not do this: ask an operator with the right to change",
+                _ => "this token may only look: use the one in Admin:TokenFile",
+            };
             await RefuseAsync(context, StatusCodes.Status403Forbidden, "Forbidden", why);
             return;
         }
@@ -95,6 +98,16 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
         context.Request.Path.StartsWithSegments("/api", StringComparison.Ordinal)
             ? AnswerAsync(context, status, new AdminProblem(status, title, why), AdminJson.Default.AdminProblem, AdminProblem.ContentType)
             : AnswerAsync(context, status, new AdminError(why), AdminJson.Default.AdminError);
+
+    private static AdminRole LeastRoleFor(HttpContext context)
+    {
+        if (IsOpenToReaders(context))
+        {
+            return AdminRole.Reader;
+        }
+
+        return context.GetEndpoint()?.Metadata.GetMetadata<OpenToSupport>() is null ? AdminRole.Operator : AdminRole.Support;
+    }
 
     // Read-only commands are also sent to /api by POST. The API checks the role for each command.
     private static bool IsOpenToReaders(HttpContext context) =>

@@ -6,5 +6,8 @@ public enum AdminRole
     /// <summary>Read-only access to everything.</summary>
     Reader,
 
+    /// <summary>Also searches mail, locks, unlocks, unblocks and ends sessions.</summary>
+    Support,
+
     Operator,
 }

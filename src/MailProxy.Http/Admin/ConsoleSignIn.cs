@@ -152,6 +152,7 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
         var form = await context.Request.ReadFormAsync(context.RequestAborted);
         var (given, to) = (form["token"].ToString().Trim(), form["to"].ToString());
         to = to == Root || to.StartsWith(Root + "/", StringComparison.Ordinal) ? to : Root;
+        var name = string.Concat(form["name"].ToString().Where(letter => !char.IsControl(letter)).Take(MostNameLetters)).Trim();
         var key = Operators().FirstOrDefault(one => one.Token.Is(given)) is { } named
             ? KeyOf(named)
             : Array.Find([token(), readToken()], shared => shared?.Is(given) == true);
@@ -162,11 +163,13 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
                 logger.LogWarning("Web console: a wrong token from {Client}", context.Connection.RemoteIpAddress);
             }
 
-            context.Response.Redirect(RelativeTo(context, $"{Page}?failed=1&to={Uri.EscapeDataString(to)}"));
+            // A token that was typed into the wrong field must not get into a URL.
+            var isToken = Operators().Select(one => one.Token).Concat([token(), readToken()]).Any(one => one?.Is(name) == true);
+            var kept = isToken || name.Length == 0 ? "" : $"&name={Uri.EscapeDataString(name)}";
+            context.Response.Redirect(RelativeTo(context, $"{Page}?failed=1&to={Uri.EscapeDataString(to)}{kept}"));
             return;
         }
 
-        var name = string.Concat(form["name"].ToString().Where(letter => !char.IsControl(letter)).Take(MostNameLetters)).Trim();
         var end = time.GetUtcNow() + Lasts;
         var cookie = CookieFor(key, name.Length > 0 ? name : "someone", end);
 

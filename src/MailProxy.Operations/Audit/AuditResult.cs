@@ -12,9 +12,14 @@ internal static class AuditResult
     /// <param name="isInterrupted">True if the operation was told to stop.</param>
     public static string Of(Answer answer, Answer? lastReport, bool isInterrupted)
     {
-        if (answer.ExitCode == 0)
+        switch (answer.Outcome)
         {
-            return "done";
+            case Outcome.Done:
+                return answer.Outcome.Word();
+            case Outcome.Stopped:
+                return $"{answer.Outcome.Word()}: {FirstLine(lastReport?.ToText())}";
+            case Outcome.DoneWithWarning:
+                return $"{answer.Outcome.Word()}: {FirstLine(answer.ToText())}";
         }
 
         if (answer is Ended)
@@ -22,7 +27,7 @@ internal static class AuditResult
             return $"{(isInterrupted ? Interrupted : "failed")}: {FirstLine(lastReport?.ToText())}";
         }
 
-        return answer.IsGood ? $"done in part: {string.Join(' ', answer.Warnings(isChange: true))}" : $"exit code 1: {FirstLine(answer.ToText())}";
+        return answer.IsGood ? $"{answer.Outcome.Word()}: {string.Join(' ', answer.Warnings(isChange: true))}" : $"exit code 1: {FirstLine(answer.ToText())}";
     }
 
     public static string Of(Exception failure, bool isInterrupted) => isInterrupted ? Interrupted : $"failed: {FirstLine(failure.Message)}";

@@ -47,7 +47,7 @@ internal static class JobFollower
             if (job.State != JobStates.Running)
             {
                 call.Report(ResultOf(listing));
-                return new(job.State == JobStates.Done);
+                return new(job.State == JobStates.Done) { IsStopped = job.State == JobStates.Stopped };
             }
 
             if (job.Progress is { } progress && progress != told)

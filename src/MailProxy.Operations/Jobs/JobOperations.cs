@@ -10,7 +10,16 @@ internal static class JobOperations
     public static async Task<JobsAnswer> ListAsync(OperationCall call, JobsRequest request)
     {
         using var ledger = Open(call);
-        return new([.. (await ledger.ListAsync(call.Stop)).Select(JobAnswer.Of)]);
+        return AnswerOf(await ledger.ListAsync(call.Stop));
+    }
+
+    /// <summary>A job has no rest if a later job has done the same for the same domain or store.</summary>
+    internal static JobsAnswer AnswerOf(IReadOnlyList<JobListing> listings)
+    {
+        var latest = listings.GroupBy(listing => SubjectOf(listing.Job)).Select(same => same.MaxBy(listing => listing.Job.Started)!.Job.Id).ToHashSet();
+        return new([.. listings.Select(JobAnswer.Of).Select(job => latest.Contains(job.Id) ? job : job with { Rest = null })]);
+
+        static (string, string?) SubjectOf(JobRecord job) => (job.Command, job.Parameters.GetValueOrDefault("domain") ?? job.Parameters.GetValueOrDefault("store"));
     }
 
     public static async Task<Ended> FollowAsync(OperationCall call, FollowJobRequest request)

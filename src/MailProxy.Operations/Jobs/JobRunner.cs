@@ -88,7 +88,7 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
             await JobFollower.HandOverAsync(handle.Job.Id, call);
         }
 
-        return answer;
+        return answer is Ended { IsDone: false } unfinished ? unfinished with { IsStopped = _stopper is not null } : answer;
     }
 
     private static async Task TellClientAsync(OperationCall call, string id)

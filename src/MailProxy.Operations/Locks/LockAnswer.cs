@@ -20,6 +20,8 @@ public sealed record LockAnswer(string User, bool IsLocked, bool IsChanged, IRea
 
     internal override bool IsGood => !(IsLocked && IsUnknown) && StillLockedBy is null && NotInConsul is null;
 
+    internal override Outcome Outcome => IsGood || (NotInConsul is not null && Confirmed.Count == 0) ? base.Outcome : Outcome.DoneWithWarning;
+
     internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
 
     private string Whom => LockNames.IsDomain(User) ? $"The domain {User[1..]}" : User;

@@ -20,6 +20,9 @@ internal class ProxyRequest<TQuery, TAnswer>(HttpMethod method, string path, Jso
     /// <summary>True for a POST that changes nothing.</summary>
     public bool OnlyLooks { get; init; }
 
+    /// <summary>True for a POST of which an operation for support consists.</summary>
+    public bool IsForSupport { get; init; }
+
     /// <summary>How long a healthy proxy may wait for something else before it answers.</summary>
     public TimeSpan NodeWait { get; init; }
 

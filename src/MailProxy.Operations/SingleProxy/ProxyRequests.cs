@@ -31,7 +31,7 @@ internal static class ProxyRequests
     public static readonly ProxyRequest<RenewQuery, AdminCertificates> Renew = new(Post, "/v1/certificates/renew", Sparse);
 
     public static readonly ProxyRequest<SessionsQuery, AdminSessionPage> Sessions = new(Get, "/v1/sessions", Sparse);
-    public static readonly ProxyRequest<KickQuery, AdminKicked> Kick = new(Post, "/v1/sessions/kick", Sparse);
+    public static readonly ProxyRequest<KickQuery, AdminKicked> Kick = new(Post, "/v1/sessions/kick", Sparse) { IsForSupport = true };
     public static readonly ProxyRequest<AdminLogins> Logins = new(Get, "/v1/logins", Sparse);
     public static readonly ProxyRequest<TraceQuery, AdminTraceLine> Trace = new(Get, "/v1/trace", Sparse);
 
@@ -43,15 +43,17 @@ internal static class ProxyRequests
         OnlyLooks = true,
     };
 
-    public static readonly ProxyRequest<UnblockQuery, AdminUnblocked> Unblock = new(Post, "/v1/unblock", Sparse);
+    public static readonly ProxyRequest<UnblockQuery, AdminUnblocked> Unblock = new(Post, "/v1/unblock", Sparse) { IsForSupport = true };
     public static readonly ProxyRequest<UserQuery, AdminFlushed> Flush = new(Post, "/v1/flush", Sparse);
     public static readonly ProxyRequest<LockQuery, NodeLock> Lock = new(Post, "/v1/lock")
     {
+        IsForSupport = true,
+
         // A change in Consul reaches a proxy within a second. A thief gets no more time than that.
         NodeWait = TimeSpan.FromSeconds(1),
     };
 
-    public static readonly ProxyRequest<UserQuery, NodeLock> Unlock = new(Post, "/v1/unlock") { NodeWait = TimeSpan.FromSeconds(3) };
+    public static readonly ProxyRequest<UserQuery, NodeLock> Unlock = new(Post, "/v1/unlock") { IsForSupport = true, NodeWait = TimeSpan.FromSeconds(3) };
     public static readonly ProxyRequest<Dictionary<string, string>> Locks = new(Get, "/v1/locks");
 
     public static readonly ProxyRequest<NodeFindings> Problems = new(Get, "/v1/problems")
@@ -66,9 +68,10 @@ internal static class ProxyRequests
     public static readonly ProxyRequest<AuditEntry, NodeChange> AddAudit = new(Post, "/v1/audit")
     {
         BodyForm = """{"operator":"NAME","command":"TEXT","result":"TEXT"}""",
+        IsForSupport = true,
     };
 
-    public static readonly ProxyRequest<HistoryQuery, NodeMail> Mail = new(Post, "/v1/mail");
+    public static readonly ProxyRequest<HistoryQuery, NodeMail> Mail = new(Post, "/v1/mail") { IsForSupport = true };
 
     public static readonly ProxyRequest<NamesQuery, NodeDirectory> Directory = new(Post, "/v1/directory")
     {

@@ -41,7 +41,7 @@ internal static class RequestServing
                 context.Response.StatusCode = isWrong ? StatusCodes.Status400BadRequest : StatusCodes.Status409Conflict;
                 await context.Response.WriteAsJsonAsync(new AdminError(exception.Message), request.Json, context.RequestAborted);
             }
-        }).WithMetadata(request.OnlyLooks ? [new OnlyLooks()] : []);
+        }).WithMetadata(request.OnlyLooks ? [new OnlyLooks()] : []).WithMetadata(request.IsForSupport ? [new OpenToSupport()] : []);
 
     private static bool IsExpected(Exception exception) =>
         exception is OperationException or ConsulException or IOException or UnauthorizedAccessException;

@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.History;
 
-/// <summary>What a search of the history looks for. An address matches as a whole, by its local part, or by <c>@example.org</c>.</summary>
+/// <summary>What a search of the history looks for. An address matches as a whole, by its local part, or by its domain.</summary>
 /// <param name="To">The recipient, or the mailbox to which it leads.</param>
 /// <param name="From">The envelope's sender, or the user who logged in.</param>
 public sealed record MailQuery(string? To, string? From, string? MessageId, DateTimeOffset? Since, DateTimeOffset? Until, int Limit)
@@ -24,7 +24,7 @@ public sealed record MailQuery(string? To, string? From, string? MessageId, Date
 
     /// <summary>Returns the query with its texts as the history has them.</summary>
     internal MailQuery Plain() =>
-        this with { To = Plain(To)?.ToLowerInvariant(), From = From == Bounces ? From : Plain(From)?.ToLowerInvariant(), MessageId = Plain(MessageId) };
+        this with { To = AddressIn(To), From = From == Bounces ? From : AddressIn(From), MessageId = Plain(MessageId) };
 
     internal bool Includes(DateTimeOffset time) => !(time < Since || time > Until);
 
@@ -38,8 +38,19 @@ public sealed record MailQuery(string? To, string? From, string? MessageId, Date
 
     private static string? Plain(string? text) => text?.Trim().TrimStart('<').TrimEnd('>') is { Length: > 0 } plain ? HistoryLine.FieldOf(plain) : null;
 
-    private static bool Is(string address, string wanted) => wanted[0] == '@' ? address.EndsWith(wanted, StringComparison.Ordinal)
-        : address == wanted || (address.IndexOf('@', StringComparison.Ordinal) == wanted.Length && address.StartsWith(wanted, StringComparison.Ordinal));
+    // People paste what their mail client shows: Name <name@example.org>.
+    private static string? AddressIn(string? text) => Plain(text?[Math.Max(0, text.LastIndexOf('<'))..])?.ToLowerInvariant();
+
+    private static bool Is(string address, string wanted)
+    {
+        var at = address.LastIndexOf('@');
+        if (address == wanted || at < 0)
+        {
+            return address == wanted;
+        }
+
+        return address.AsSpan(0, at).SequenceEqual(wanted) || address.AsSpan(at + 1).SequenceEqual(wanted.AsSpan().TrimStart('@'));
+    }
 }
 
 /// <param name="Records">The newest first.</param>

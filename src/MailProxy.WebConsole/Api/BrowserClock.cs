@@ -1,9 +1,10 @@
+using System.Text.RegularExpressions;
 using Microsoft.JSInterop;
 
 namespace MailProxy.WebConsole.Api;
 
 /// <summary>Formats times in the zone of one browser. Until the page is interactive, that is UTC.</summary>
-public sealed class BrowserClock
+public sealed partial class BrowserClock
 {
     private TimeZoneInfo _zone = TimeZoneInfo.Utc;
 
@@ -23,6 +24,13 @@ public sealed class BrowserClock
     public string Brief(DateTimeOffset? time) => time is { } known ? Format(known, "yyyy-MM-dd HH:mm:ss") : "";
 
     public string Time(DateTimeOffset? time) => time is { } known ? $"{Brief(known)} {ZoneOf(Local(known))}" : "";
+
+    /// <summary>Rewrites the times in a sentence of a node, which are in UTC.</summary>
+    public string InZone(string text) => UtcTime().Replace(
+        text, found => DateTimeOffset.TryParse(found.Value, CultureInfo.InvariantCulture, out var time) ? Time(time) : found.Value);
+
+    [GeneratedRegex(@"\b\d{4}-\d\d-\d\d \d\d:\d\d:\d\dZ")]
+    private static partial Regex UtcTime();
 
     private static string ZoneOf(DateTimeOffset time) => time.Offset == TimeSpan.Zero ? "UTC" : time.ToString("'UTC'zzz", CultureInfo.InvariantCulture);
 

@@ -8,8 +8,13 @@ namespace MailProxy.WebConsole.Api;
 /// <summary>Runs operations on behalf of the signed-in user.</summary>
 public sealed class OperatorClient(IOperations operations, SharedAnswers shared, AuthenticationStateProvider authentication, BrowserClock clock)
 {
-    /// <summary>False if the user has read-only access.</summary>
-    public async Task<bool> MayChangeAsync() => (await UserAsync()).IsInRole(nameof(AdminRole.Operator));
+    /// <summary>The role with which the page was opened.</summary>
+    public async Task<AdminRole> RoleAsync() =>
+        Enum.TryParse<AdminRole>((await UserAsync()).FindFirst(ClaimTypes.Role)?.Value, out var role) ? role : AdminRole.Reader;
+
+    /// <summary>True if the user may ask for changes of this kind.</summary>
+    public async Task<bool> MayAsync<T>()
+        where T : Request => await RoleAsync() >= OperationTable.For(typeof(T)).LeastRole;
 
     /// <summary>True if the user has signed in with a token, and can therefore sign out.</summary>
     public async Task<bool> IsSignedInAsync() => ConsoleSignIn.IsSignedIn(await UserAsync());
@@ -27,6 +32,14 @@ public sealed class OperatorClient(IOperations operations, SharedAnswers shared,
         return (T)await shared.GetAsync(request, operations.RoleOf(who), () => operations.RunAsync(request, who, _ => { }, CancellationToken.None));
     }
 
+    /// <summary>Returns the stores in the order in which people count: store-2 before store-10.</summary>
+    public async Task<IReadOnlyList<StoreAnswer>> StoresAsync() =>
+        [.. (await GetAsync(new StoresRequest())).Stores.OrderBy(store => store.Id, Parts.Words.Order)];
+
+    /// <inheritdoc cref="StoresAsync"/>
+    public async Task<IReadOnlyList<ProxyAnswer>> ProxiesAsync() =>
+        [.. (await GetAsync(new ProxiesRequest())).Value.OrderBy(proxy => proxy.Listed.Node, Parts.Words.Order)];
+
     /// <summary>Returns the servers of each store that runs on more than one server.</summary>
     public async Task<IReadOnlyList<SharedStore>> ServersAsync()
     {
@@ -42,8 +55,10 @@ public sealed class OperatorClient(IOperations operations, SharedAnswers shared,
     }
 
     /// <summary>Runs an operation. Returns its reports as they arrive, and then its answer.</summary>
-    /// <exception cref="OperationException">The request failed.</exception>
-    public async IAsyncEnumerable<Answer> FollowAsync(Request request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <param name="ended">Gets the answer, also if it is incomplete.</param>
+    /// <exception cref="OperationException">The request failed, or its answer is incomplete.</exception>
+    public async IAsyncEnumerable<Answer> FollowAsync(
+        Request request, [EnumeratorCancellation] CancellationToken cancellationToken, Action<Answer>? ended = null)
     {
         await clock.Known;
         var reports = Channel.CreateUnbounded<Answer>();
@@ -56,6 +71,7 @@ public sealed class OperatorClient(IOperations operations, SharedAnswers shared,
 
         shared.Forget();
         var answer = await running;
+        ended?.Invoke(answer);
         if (answer is not Ended { IsDone: true })
         {
             yield return answer;

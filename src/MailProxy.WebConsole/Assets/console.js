@@ -1,17 +1,46 @@
+const retryMilliseconds = 2000;
+
 // The base is relative, so that it holds below any path of a reverse proxy. It must not move when a link changes the page's URL.
 document.querySelector('base').href = document.baseURI;
 
-// A node closes a page's connection when the sign-in has ended. It then redirects to the sign-in page.
 document.getElementById('components-reconnect-modal').addEventListener('components-reconnect-state-changed', async event => {
-  if (event.detail.state !== 'hide') {
-    const answer = await fetch('_blazor/initializers', { redirect: 'manual', cache: 'no-store' }).catch(() => null);
-    if (answer?.type === 'opaqueredirect') {
-      location.reload();
-    }
+  const state = event.detail.state;
+  document.getElementById('page').inert = state !== 'hide';
+  if (state === 'hide') {
+    return;
   }
+
+  // A node that has restarted rejects the page. A node closes a page's connection when the sign-in has ended, and then redirects to the sign-in page.
+  const isLost = ['rejected', 'resume-failed', 'failed'].includes(state);
+  do {
+    const answer = await fetch('_blazor/initializers', { redirect: 'manual', cache: 'no-store' }).catch(() => null);
+    if (answer?.type === 'opaqueredirect' || (isLost && answer?.ok)) {
+      location.reload();
+      return;
+    }
+
+    await new Promise(later => setTimeout(later, retryMilliseconds));
+  } while (isLost);
 });
 
+// Blazor would take this link for a navigation, and leave the focus where it is.
+document.addEventListener('click', event => {
+  if (event.target.closest('a.skip')) {
+    event.preventDefault();
+    event.stopPropagation();
+    document.getElementById('main').focus();
+  }
+}, { capture: true });
+
 window.mailproxy = {
+  // For a new page. Whoever has begun to type keeps the focus.
+  focusHeading() {
+    const focused = document.activeElement;
+    if (!focused.matches('main input, main select') && !(focused.matches('input') && focused.value)) {
+      document.querySelector('h1')?.focus({ preventScroll: true });
+    }
+  },
+
   // The zone's name, and its present offset for a node that does not know the name.
   zones() {
     const minutes = -new Date().getTimezoneOffset();
@@ -29,3 +58,6 @@ window.mailproxy = {
     setTimeout(() => URL.revokeObjectURL(link.href), 60000);
   },
 };
+
+// By default, Blazor waits ever longer between its attempts, and then gives up.
+Blazor.start({ circuit: { reconnectionOptions: { maxRetries: Number.MAX_SAFE_INTEGER, retryIntervalMilliseconds: retryMilliseconds } } });

@@ -1,11 +1,19 @@
+using System.Text.RegularExpressions;
 using MailProxy.Moves;
 using MailProxy.Runtime;
 
 namespace MailProxy.WebConsole.Parts;
 
 /// <summary>Formats numbers and identifiers for display.</summary>
-internal static class Words
+internal static partial class Words
 {
+    /// <summary>Sorts the numbers within texts by their value. .NET can do that only with ICU, which the program lacks.</summary>
+    public static IComparer<string?> Order { get; } =
+        Comparer<string?>.Create((one, other) => StringComparer.OrdinalIgnoreCase.Compare(SortKey(one), SortKey(other)));
+
+    /// <summary>Returns a text that sorts as <see cref="Order"/> does.</summary>
+    public static string SortKey(string? text) => Digits().Replace(text ?? "", number => number.Value.PadLeft(20, '0'));
+
     /// <summary>Turns a reason label from the metrics, such as <c>bad_credentials</c>, into plain words.</summary>
     public static string Of(string reason) => reason switch
     {
@@ -82,4 +90,7 @@ internal static class Words
     /// <summary>Joins a refusal's reason and its detail, which often begins with the same words.</summary>
     public static string Of(AdminRefused login) => login.Detail.Length == 0 ? Of(login.Reason)
         : login.Reason == "bad_credentials" ? login.Detail : $"{Of(login.Reason)}: {login.Detail}";
+
+    [GeneratedRegex("[0-9]+")]
+    private static partial Regex Digits();
 }

@@ -18,11 +18,20 @@ internal static class OperatorsCommand
             }
         });
         var readOnly = new Option<bool>("--read-only") { Description = "The operator may only look." };
-        var add = new Command("add", "Make a token for an operator, and print it. It is not kept anywhere.") { name, readOnly };
+        var support = new Option<bool>("--support") { Description = "The operator may look, search mail, lock, unlock, unblock and end sessions." };
+        var add = new Command("add", "Make a token for an operator, and print it. It is not kept anywhere.") { name, readOnly, support };
+        add.Validators.Add(result =>
+        {
+            if (result.GetValue(readOnly) && result.GetValue(support))
+            {
+                result.AddError("Give either --read-only or --support.");
+            }
+        });
         var remove = new Command("remove", "Revoke an operator's token.") { name };
         var list = new Command("operators", "List the operators who have their own tokens for the admin API and the console.") { add, remove };
         SetAction(list, (_, node, _) => ListAsync(node.Path));
-        SetAction(add, (parsed, node, stop) => AddAsync(node, parsed.GetRequiredValue(name), parsed.GetValue(readOnly), stop));
+        SetAction(add, (parsed, node, stop) =>
+            AddAsync(node, parsed.GetRequiredValue(name), RoleOf(parsed.GetValue(readOnly), parsed.GetValue(support)), stop));
         SetAction(remove, (parsed, node, stop) => RemoveAsync(node, parsed.GetRequiredValue(name), stop));
         return list;
     }
@@ -50,25 +59,42 @@ internal static class OperatorsCommand
         return operators.Problem is null ? 0 : await CommandOutput.RefuseAsync(operators.Problem);
     }
 
-    private static async Task<int> AddAsync(Node node, string name, bool isReader, CancellationToken stop)
+    private static AdminRole RoleOf(bool isReader, bool isSupport) => (isReader, isSupport) switch
+    {
+        (true, _) => AdminRole.Reader,
+        (_, true) => AdminRole.Support,
+        _ => AdminRole.Operator,
+    };
+
+    private static async Task<int> AddAsync(Node node, string name, AdminRole role, CancellationToken stop)
     {
         var token = AdminToken.Generate();
-        using (var turn = await FileLock.TakeAsync(node.Path, TimeProvider.System, stop))
+        var added = OperatorsFile.LineOf(new(name, role, AdminToken.Of(token)));
+        try
         {
+            using var turn = await FileLock.TakeAsync(node.Path, TimeProvider.System, stop);
             var lines = LinesOf(turn);
             if (lines.Exists(line => OperatorsFile.IsLineOf(name, line)))
             {
                 return await CommandOutput.RefuseAsync($"{name} has a token already. For a new one, first run: mailproxy operators remove {name}");
             }
 
-            lines.Add(OperatorsFile.LineOf(new(name, isReader ? AdminRole.Reader : AdminRole.Operator, AdminToken.Of(token))));
-            Write(turn, lines);
+            Write(turn, [.. lines, added]);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // In a pod, the file is a mounted secret.
+            await Console.Out.WriteLineAsync(token);
+            await Console.Error.WriteLineAsync(
+                $"{name} is not added, because {node.Path} cannot be written: {exception.Message}\nThe token works once you have put this line there:\n{added}");
+            return 1;
         }
 
         // Only the token goes to standard output, so that it can be redirected into a file.
         await Console.Out.WriteLineAsync(token);
         await Console.Error.WriteLineAsync($"{name} is added to {node.Path}. {Spreading}");
-        await TerminalAudit.NoteAsync(node.Config, node.File, $"operators add {name}{(isReader ? " --read-only" : "")}");
+        var option = role switch { AdminRole.Reader => " --read-only", AdminRole.Support => " --support", _ => "" };
+        await TerminalAudit.NoteAsync(node.Config, node.File, $"operators add {name}{option}");
         return 0;
     }
 

@@ -61,6 +61,23 @@ public sealed class MailHistoryTests
     }
 
     [Theory]
+    [InlineData("me", true)]
+    [InlineData("example.net", true)]
+    [InlineData("@Example.net", true)]
+    [InlineData("\"Me, <myself>\" <ME@example.net> ", true)]
+    [InlineData("ample.net", false)]
+    [InlineData("me@example.org", false)]
+    public void A_sender_is_found_as_people_write_it(string from, bool isFound)
+    {
+        using var folder = new TempDirectory();
+        using var history = new MailHistory(new HistoryOptions { Folder = folder.Path }, "proxy-1", TimeProvider.System);
+        history.Add(Record(1));
+        history.Flush();
+
+        Assert.Equal(isFound, history.Search(new(null, from, null, null, null, 1)).Records.Count == 1);
+    }
+
+    [Theory]
     [InlineData("Message-ID: <a@b>\r\n\r\n", "a@b")]
     [InlineData("X: y\r\n Message-ID: <no@b>\r\nmessage-id:\r\n\t<a@b> (c)\r\nMessage-ID: <second@b>\r\n\r\n", "a@b")]
     [InlineData("Resent-Message-ID: <no@b>\nMESSAGE-ID: a@b \n\n", "a@b")]

@@ -4,10 +4,10 @@ namespace MailProxy.Hosting.Admin;
 /// <param name="Problem">A sentence about the first wrong line, or null. The other lines count, so that a mistake cannot undo a revocation.</param>
 internal sealed record OperatorsFile(IReadOnlyList<NamedToken> Tokens, string? Problem)
 {
-    private const string Change = "change";
-    private const string Read = "read";
+    private static readonly Dictionary<string, AdminRole> Rights =
+        new() { ["change"] = AdminRole.Operator, ["support"] = AdminRole.Support, ["read"] = AdminRole.Reader };
 
-    public static string RightOf(NamedToken named) => named.Role == AdminRole.Operator ? Change : Read;
+    public static string RightOf(NamedToken named) => Rights.Single(right => right.Value == named.Role).Key;
 
     public static string LineOf(NamedToken named) => $"{named.Name} {RightOf(named)} {named.Token.Digest}";
 
@@ -37,9 +37,10 @@ internal sealed record OperatorsFile(IReadOnlyList<NamedToken> Tokens, string? P
         string? problem = null;
         foreach (var (index, words) in lines.Select(WordsOf).Index().Where(line => line.Item.Length > 0))
         {
-            if (words is not [var name, Change or Read, var digest] || NamedToken.NameProblem(name) is not null || AdminToken.OfDigest(digest) is not { } token)
+            if (words is not [var name, var right, var digest] || !Rights.TryGetValue(right, out var role) || NamedToken.NameProblem(name) is not null
+                || AdminToken.OfDigest(digest) is not { } token)
             {
-                problem ??= $"line {index + 1} of '{path}' is not used: it needs a name, {Change} or {Read}, and a token's SHA-256.";
+                problem ??= $"line {index + 1} of '{path}' is not used: it needs a name, change, support or read, and a token's SHA-256.";
             }
             else if (tokens.Exists(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase) || other.Token.Digest == token.Digest))
             {
@@ -47,7 +48,7 @@ internal sealed record OperatorsFile(IReadOnlyList<NamedToken> Tokens, string? P
             }
             else
             {
-                tokens.Add(new(name, words[1] == Change ? AdminRole.Operator : AdminRole.Reader, token));
+                tokens.Add(new(name, role, token));
             }
         }
 

@@ -24,9 +24,19 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
     private ClusterProblems? _problems;
 
     /// <summary>Returns the reason why a client with this role may not ask for this, or null.</summary>
-    public static string? Refusal(Request request, AdminRole role) =>
-        OperationTable.For(request) is var operation && role == AdminRole.Reader && operation.IsAudited(request)
-            ? $"this token may only look, and '{operation.Command}' {(operation.Effect == Effect.ShowsMail ? "shows who writes to whom" : "changes something")}: use the one in Admin:TokenFile, or your own with the right to change" : null;
+    public static string? Refusal(Request request, AdminRole role)
+    {
+        var operation = OperationTable.For(request);
+        if (!operation.IsAudited(request) || role >= operation.LeastRole)
+        {
+            return null;
+        }
+
+        var effect = operation.Effect == Effect.ShowsMail ? "shows who writes to whom" : "changes something";
+        return role == AdminRole.Support
+            ? $"this token is for support, and this '{operation.Command}' needs more: ask an operator with the right to change"
+            : $"this token may only look, and '{operation.Command}' {effect}: use the one in Admin:TokenFile, or your own with the right to change";
+    }
 
     /// <summary>Runs an operation that <see cref="Refusal"/> has allowed.</summary>
     /// <param name="hangUp">Cancelled when the client has disconnected. An operation that is no job then ends as after Ctrl-C.</param>
