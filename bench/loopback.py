@@ -218,3 +218,8 @@ def submit_out(connection):
     connection.sendall(b"QUIT\r\n")
     while connection.recv(4096):
         pass
+
+
+def bytes_sent() -> int:
+    """All that has gone over loopback in this network."""
+    return int(next(line for line in pathlib.Path("/proc/net/dev").read_text().splitlines() if "lo:" in line).split(":")[1].split()[0])

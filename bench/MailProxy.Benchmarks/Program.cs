@@ -13,6 +13,8 @@ switch (args)
         return await ScaleRun.RunAsync(forProxies, forCommands);
     case ["sessions", var configuration, var count]:
         return await SessionsInMemory.RunAsync(configuration, int.Parse(count, CultureInfo.InvariantCulture));
+    case ["customers", var configuration, var count]:
+        return await ManyCustomers.RunAsync(configuration, int.Parse(count, CultureInfo.InvariantCulture));
     case ["many-servers"]:
         return ManyServers.Run(Console.Out);
 }

@@ -49,6 +49,8 @@ public abstract class DelegatingDirectory(IDirectoryProvider inner) : IDirectory
 
     public Task<UserListing> ListUsersAsync(CancellationToken cancellationToken) => Inner.ListUsersAsync(cancellationToken);
 
+    public Task<UserListing> ListDomainsAsync(CancellationToken cancellationToken) => Inner.ListDomainsAsync(cancellationToken);
+
     public virtual int Forget(string user) => Inner.Forget(user);
 
     public virtual void ForgetWhere(Func<DirectoryUser, bool> isMeant) => Inner.ForgetWhere(isMeant);

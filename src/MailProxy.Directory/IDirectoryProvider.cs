@@ -39,6 +39,9 @@ public interface IDirectoryProvider : IUserDirectory, IAsyncDisposable
     Task<UserListing> ListUsersAsync(CancellationToken cancellationToken) => Task.FromResult(
         ListUsers() is { } names ? UserListing.Of(names) : UserListing.Failed(Unreadiness ?? "this kind of directory has no list"));
 
+    /// <summary>Lists the domains that the settings or the users' file name. If only a server knows them, lists the domains of all users.</summary>
+    async Task<UserListing> ListDomainsAsync(CancellationToken cancellationToken) => (await ListUsersAsync(cancellationToken)).ToDomains();
+
     /// <summary>Deletes the cached answers that name such a user, also the last good ones. Answers that are on their way are not cached either.</summary>
     void ForgetWhere(Func<DirectoryUser, bool> isMeant)
     {

@@ -7,4 +7,9 @@ public sealed record UserListing(IEnumerable<string>? Names, string? Problem)
     public static UserListing Of(IEnumerable<string> names) => new(names, null);
 
     public static UserListing Failed(string problem) => new(null, problem);
+
+    internal UserListing ToDomains() => this with
+    {
+        Names = Names?.Where(name => name.Contains('@', StringComparison.Ordinal)).Select(name => name[(name.LastIndexOf('@') + 1)..]).Distinct(),
+    };
 }

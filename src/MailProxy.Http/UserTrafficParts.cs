@@ -30,6 +30,9 @@ public sealed record UserTrafficParts(IUserDirectory Directory, IRouter Router, 
     /// <summary>Handles the connections; null for .NET's sockets.</summary>
     public IMailTransport? Transport { get; init; }
 
+    /// <summary>Null blocks nobody.</summary>
+    public MailProxy.Directory.Pipeline.Access.BlockedNetworks? Blocked { get; init; }
+
     /// <summary>Null for the budget of the process.</summary>
     public PreLoginBudget? Budget { get; init; }
 }

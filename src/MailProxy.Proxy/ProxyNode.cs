@@ -183,7 +183,9 @@ public sealed class ProxyNode : IDisposable
         IsFront = listener.Trusted.IsEmpty ? null : peer => listener.Trusted.Contains(peer as IPEndPoint),
         Refused = _ => _services.Shared.Metrics.Failed(listener.Name, ProxyFailure.TooManySessions),
         RefusedPeer = (peer, limit) => _services.Shared.Attempts.LimitReached(listener, peer, limit),
-        OnRefused = listener.Tls == ListenerTlsMode.Implicit ? null : connection => GoodbyeLines.SendTooManyAsync(connection, listener.Protocol!.Value),
+        OnRefused = listener.Tls == ListenerTlsMode.Implicit
+            ? null
+            : connection => GoodbyeLines.RefuseAsync(connection, listener.Protocol!.Value, ProxyFailure.TooManySessions),
     };
 
     /// <summary>

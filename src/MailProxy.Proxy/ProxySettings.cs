@@ -1,3 +1,5 @@
+using MailProxy.Directory.Pipeline.Access;
+
 namespace MailProxy.Proxy;
 
 /// <summary>The checked configuration of a proxy node. Files that the configuration names are already loaded.</summary>
@@ -24,6 +26,9 @@ public sealed record ProxySettings(
     public SubmissionOptions Submission { get; init; } = new();
 
     public MilterOptions Milter { get; init; } = new();
+
+    /// <summary>Null blocks nobody.</summary>
+    public BlockedNetworks? Blocked { get; init; }
 
     public WatchOptions Watch { get; init; } = new();
 

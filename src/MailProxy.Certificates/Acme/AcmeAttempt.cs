@@ -13,8 +13,21 @@ internal sealed class AcmeAttempt(AcmeNode node, IReadOnlyList<string> names, Ac
     private static readonly TimeSpan FirstPause = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan LongestPause = TimeSpan.FromHours(6);
 
-    // The operator's program runs twice for each name.
-    private TimeSpan Limit => Patience + (node.Acme.Challenge == AcmeOptions.ByDns ? 2 * names.Count * node.Acme.DnsTimeout : TimeSpan.Zero);
+    private TimeSpan Limit => LimitOf(node.Acme, names);
+
+    /// <summary>The longest time of an order. The operator's program runs twice for each name.</summary>
+    public static TimeSpan LimitOf(AcmeOptions options, IReadOnlyList<string> names) =>
+        Patience + (options.Challenge == AcmeOptions.ByDns ? 2 * names.Count * options.DnsTimeout : TimeSpan.Zero);
+
+    /// <param name="failures">Those in a row before this one.</param>
+    /// <param name="asked">The pause that the CA asks for, or null.</param>
+    public static TimeSpan PauseAfter(int failures, TimeSpan? asked)
+    {
+        var pause = TimeSpan.FromTicks(Math.Min(FirstPause.Ticks << Math.Min(failures, 10), LongestPause.Ticks));
+        return asked > pause ? asked.Value : pause;
+    }
+
+    public static string ReasonOf(Exception failure) => failure is OperationCanceledException ? "the CA took too long" : failure.Message.TrimEnd('.');
 
     /// <summary>Returns the state after the order, and why the order failed. Returns null if another proxy has changed the state since it was read.</summary>
     /// <param name="take">Gets the state with the new certificate before Consul does.</param>
@@ -48,7 +61,7 @@ internal sealed class AcmeAttempt(AcmeNode node, IReadOnlyList<string> names, Ac
         }
         catch (Exception exception) when (!stop.IsCancellationRequested)
         {
-            failure = exception is OperationCanceledException ? "the CA took too long" : exception.Message.TrimEnd('.');
+            failure = ReasonOf(exception);
 
             // If only an operator wanted the order, nothing is retried, and the schedule stays as it was.
             state = plan.Reason == OrderReason.Operator ? state : Failed(state, failure, (exception as AcmeException)?.Wait);
@@ -80,8 +93,7 @@ internal sealed class AcmeAttempt(AcmeNode node, IReadOnlyList<string> names, Ac
 
     private AcmeState Failed(AcmeState state, string reason, TimeSpan? asked)
     {
-        var pause = TimeSpan.FromTicks(Math.Min(FirstPause.Ticks << Math.Min(state.Failures, 10), LongestPause.Ticks));
-        var next = time.GetUtcNow() + (asked > pause ? asked.Value : pause);
+        var next = time.GetUtcNow() + PauseAfter(state.Failures, asked);
         return state with { NotBefore = next, Failures = state.Failures + 1, Problem = $"{reason}. The next attempt is at {next:u}, or after a reload" };
     }
 }

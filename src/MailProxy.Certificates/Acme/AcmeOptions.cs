@@ -11,7 +11,7 @@ public sealed class AcmeOptions
     internal const string BusyPortAdvice = "Behind a web server, set Acme:Listen to another port, as docs/tls.md says";
 
     // Let's Encrypt allows at most 100 host names in a certificate.
-    private const int MostNames = 100;
+    internal const int MostNames = 100;
 
     /// <summary>URL of the CA's ACME directory, e.g. https://acme-v02.api.letsencrypt.org/directory. Empty: no ACME.</summary>
     public string Server { get; set; } = "";
@@ -27,6 +27,12 @@ public sealed class AcmeOptions
     /// certificate stays in use until the new one has arrived.
     /// </summary>
     public List<string> Names { get; set; } = [];
+
+    /// <summary>Patterns such as mail.{domain}. Each domain of the directory gets a certificate of its own with these names.</summary>
+    public List<string> CustomerNames { get; set; } = [];
+
+    /// <summary>File with customers' host names. The names on each line get a certificate of their own. It is read again when it changes.</summary>
+    public string CustomerFile { get; set; } = "";
 
     /// <summary>
     /// How the CA checks that the names are yours. http-01: it connects to port 80. tls-alpn-01: it connects to port 443. dns-01: it reads a TXT record that
@@ -72,6 +78,8 @@ public sealed class AcmeOptions
 
     internal bool IsOn => Server.Length > 0;
 
+    internal bool HasCustomers => CustomerNames.Count > 0 || CustomerFile.Length > 0;
+
     internal IPEndPoint? EndPoint => Listen.Length > 0
         ? HttpOptions.ParseEndPoint(Listen)
         : new IPEndPoint(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, Challenge == ByHttp ? 80 : 443);
@@ -86,6 +94,9 @@ public sealed class AcmeOptions
     /// <param name="usersHttp">The setting <c>Http:Listen</c>.</param>
     internal IEnumerable<string> Validate(string path, string hostName, string? usersHttp) =>
         IsOn ? Problems(hostName, usersHttp).Select(problem => $"{path}:{problem}") : [];
+
+    private static bool IsPattern(string pattern) => pattern.Contains(Customers.CustomerNames.Placeholder, StringComparison.Ordinal)
+        && Customers.CustomerNames.HostNameOf(pattern.Replace(Customers.CustomerNames.Placeholder, "example.org", StringComparison.Ordinal)) is not null;
 
     private static bool IsProgram(string path) => Path.IsPathFullyQualified(path) && File.Exists(path) && (OperatingSystem.IsWindows()
         || (File.GetUnixFileMode(path) & (UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0);
@@ -115,7 +126,12 @@ public sealed class AcmeOptions
             }
         }
 
-        if (Names.Count > MostNames)
+        foreach (var pattern in CustomerNames.Where(pattern => !IsPattern(pattern)))
+        {
+            yield return $"{nameof(CustomerNames)}: '{pattern}' is not a pattern such as mail.{Customers.CustomerNames.Placeholder}.";
+        }
+
+        if (Names.Count > MostNames || CustomerNames.Count > MostNames)
         {
             yield return $"{nameof(Names)}: a certificate can have at most {MostNames} names.";
         }

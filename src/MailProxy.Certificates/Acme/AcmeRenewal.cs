@@ -15,7 +15,7 @@ internal sealed class AcmeRenewal : IAsyncDisposable
     private static readonly TimeSpan Eager = TimeSpan.FromSeconds(2);
 
     // The least time between two early renewals that the CA asks for. A CA that asks for each new certificate at once would otherwise get endless orders.
-    private static readonly TimeSpan AdviceRest = TimeSpan.FromHours(6);
+    internal static readonly TimeSpan AdviceRest = TimeSpan.FromHours(6);
 
     private readonly AcmeNode _node;
     private readonly string[] _names;
@@ -51,6 +51,8 @@ internal sealed class AcmeRenewal : IAsyncDisposable
     /// <summary>The certificate to use at startup: the copy saved by the last run, or else a self-signed certificate.</summary>
     public ServerCertificate First { get; }
 
+    public AcmeResponder Responder => _responder;
+
     public string? Notice => Problem is { } problem ? $"ACME: {problem}" : null;
 
     private string? Problem => _responder.Problem ?? _problem ?? _unsaved ?? (_held is null ? "waiting for the first certificate" : null);
@@ -72,6 +74,9 @@ internal sealed class AcmeRenewal : IAsyncDisposable
 
     /// <summary>Retries a failed order without waiting for the delay, because an operator may have fixed the cause. Also asks the CA when to renew.</summary>
     public void TryNow() => _asked.Release();
+
+    /// <summary>Returns the key of the account at the CA, or null before the first order.</summary>
+    public async Task<string?> FindAccountKeyAsync(CancellationToken stop) => (await _storage.ReadAsync(stop)).State.AccountKey;
 
     /// <summary>Begins to replace a certificate. If another proxy has already replaced it, nothing is ordered. <see cref="Report"/> has the result.</summary>
     public void Renew(AdminRenewal request)

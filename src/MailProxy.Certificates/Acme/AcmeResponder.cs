@@ -20,9 +20,15 @@ internal sealed class AcmeResponder(AcmeOptions options, AcmeStorage storage, IL
     private ChallengeListener? _listener;
     private Task<IReadOnlyList<AcmeChallenge>>? _next;
     private volatile string? _problem;
+    private Func<Task<IReadOnlyList<AcmeChallenge>>>? _readMore;
+    private Func<string, string?>? _answerProbe;
 
     /// <summary>Why the port could not be opened, without a full stop; null if it is open or not needed.</summary>
     public string? Problem => _problem;
+
+    /// <summary>Adds the challenges of customers' orders, and the probes of their names. Call it before the port is opened.</summary>
+    public void AlsoAnswer(Func<Task<IReadOnlyList<AcmeChallenge>>> readMore, Func<string, string?> answerProbe) =>
+        (_readMore, _answerProbe) = (readMore, answerProbe);
 
     /// <summary>Opens the port, unless it is open or the challenge needs none. Returns false if the port cannot be opened, and logs the reason once.</summary>
     public async Task<bool> TryOpenAsync(CancellationToken cancellationToken)
@@ -59,7 +65,8 @@ internal sealed class AcmeResponder(AcmeOptions options, AcmeStorage storage, IL
 
     public ValueTask DisposeAsync() => _listener?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    private async Task<string?> AnswerAsync(string token) => (await ChallengesAsync()).FirstOrDefault(challenge => challenge.Token == token)?.Answer;
+    private async Task<string?> AnswerAsync(string token) =>
+        _answerProbe?.Invoke(token) ?? (await ChallengesAsync()).FirstOrDefault(challenge => challenge.Token == token)?.Answer;
 
     private async Task<SslStreamCertificateContext?> CertificateAsync(string name)
     {
@@ -94,7 +101,8 @@ internal sealed class AcmeResponder(AcmeOptions options, AcmeStorage storage, IL
 
         try
         {
-            return (await storage.ReadAsync(CancellationToken.None)).State.Challenges;
+            var own = (await storage.ReadAsync(CancellationToken.None)).State.Challenges;
+            return _readMore is null ? own : [.. own, .. await _readMore()];
         }
         catch (Exception exception) when (exception is ConsulException or AcmeException or ObjectDisposedException)
         {

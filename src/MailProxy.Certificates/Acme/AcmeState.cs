@@ -25,6 +25,9 @@ internal sealed record AcmeState
 
     public IReadOnlyList<AcmeChallenge> Challenges { get; init; } = [];
 
+    /// <summary>Only at the desk for customers' orders: the time at which the CA's rate limit will have forgotten all of them.</summary>
+    public DateTimeOffset OrdersUsedUntil { get; init; }
+
     /// <summary>The number of orders that have failed in a row.</summary>
     public int Failures { get; init; }
 
@@ -42,7 +45,9 @@ internal sealed record AcmeState
 
         X509Certificate2Collection all = [];
         all.ImportFromPem(Pem);
-        return new ServerCertificate(X509Certificate2.CreateFromPem(Pem, Pem), [.. all.Skip(1)], "Acme");
+        X509Certificate2Collection intermediates = [.. all.Skip(1)];
+        using var own = X509Certificate2.CreateFromPem(Pem, Pem);
+        return new ServerCertificate(new ChainedCertificate(own, intermediates), intermediates, "Acme");
     }
 
     // The ToString that the compiler generates for a record would reveal the private keys.

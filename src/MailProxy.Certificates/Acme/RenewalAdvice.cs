@@ -17,6 +17,8 @@ internal sealed class RenewalAdvice(X509Certificate2 certificate, AcmeOptions op
     // After an error that may pass, the pause begins at the shortest and doubles so many times.
     private const int QuickRetries = 5;
 
+    private readonly string? _id = IdOf(certificate);
+    private readonly DateTime _end = certificate.NotAfter.ToUniversalTime();
     private (DateTimeOffset Start, DateTimeOffset End) _window;
     private int _failures;
 
@@ -39,7 +41,7 @@ internal sealed class RenewalAdvice(X509Certificate2 certificate, AcmeOptions op
         try
         {
             // The CA must not be asked about an expired certificate (RFC 9773 4.3).
-            if (time.GetUtcNow().UtcDateTime < certificate.NotAfter.ToUniversalTime() && IdOf(certificate) is { } id)
+            if (time.GetUtcNow().UtcDateTime < _end && _id is { } id)
             {
                 using var client = new AcmeClient(options);
                 await client.ReadDirectoryAsync(stop);

@@ -1,9 +1,26 @@
+using System.Text.Json.Serialization;
+
 namespace MailProxy.Http.Admin;
 
 /// <summary>The answer to <c>GET /v1/certificates</c>.</summary>
 /// <param name="Certificates">The certificates that the node has loaded for mail programs.</param>
 /// <param name="Acme">Null if the node does not use ACME.</param>
-public sealed record AdminCertificates(string Node, IReadOnlyList<AdminCertificate> Certificates, AdminAcme? Acme);
+public sealed record AdminCertificates(string Node, IReadOnlyList<AdminCertificate> Certificates, AdminAcme? Acme)
+{
+    /// <summary>Null if the node has no settings for customers' certificates.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AdminCustomers? Customers { get; init; }
+}
+
+/// <param name="IsOrderer">True for the one node that tests the names and orders. Only it lists the directory's domains.</param>
+/// <param name="Problem">What keeps the node from following the names or the certificates; null if nothing does.</param>
+public sealed record AdminCustomers(bool IsOrderer, IReadOnlyList<AdminCustomerName> Names, string? Problem);
+
+/// <param name="IsListed">False if the node only has a certificate with this name.</param>
+/// <param name="ValidUntil">Null if the node has no valid certificate for it.</param>
+/// <param name="Elsewhere">Why it does not lead to this cluster; null if it does, or was not tested.</param>
+/// <param name="Failure">Why its last order has failed; null if it has not.</param>
+public sealed record AdminCustomerName(string Name, bool IsListed, DateTimeOffset? ValidUntil, string? Elsewhere, string? Failure);
 
 /// <param name="Source">The certificate's file, or <c>Acme</c>.</param>
 /// <param name="Serial">The serial number, in hexadecimal.</param>

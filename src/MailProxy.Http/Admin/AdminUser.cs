@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace MailProxy.Http.Admin;
 
@@ -25,6 +26,10 @@ public sealed record AdminUser(
 
     /// <summary>The name of that lock: the user's, or <c>@domain</c>. Null if there is none.</summary>
     public string? LockName { get; init; }
+
+    /// <summary>The blocked network that has the client's address, with its line and file. Null if there is none, or no address was given.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? BlockedBy { get; init; }
 }
 
 /// <param name="Since">The time at which the client connected.</param>

@@ -37,6 +37,7 @@ internal static class UserTrafficHost
         var logger = loggers.CreateLogger("MailProxy.Http");
         var balancers = new PeerNetworks(options.TrustedPeers);
         var outcomes = new RequestOutcomes(parts.Ended);
+        bool IsBlocked(IPEndPoint? client) => parts.Blocked?.EntryOf(client?.Address) is not null && !balancers.Contains(client);
         return new KestrelHost(
             "HTTP",
             endPoint,
@@ -47,6 +48,13 @@ internal static class UserTrafficHost
                     listen.UseBalancerHeader(balancers, logger);
                 }
 
+                listen.Use(next => async connection =>
+                {
+                    if (!IsBlocked(connection.RemoteEndPoint as IPEndPoint))
+                    {
+                        await next(connection);
+                    }
+                });
                 listen.RefuseBalancerHeader(logger, time);
                 if (options.Tls)
                 {
@@ -64,6 +72,8 @@ internal static class UserTrafficHost
                     application.UseForwardedHeaders(ForwardedBy(balancers));
                 }
 
+                // X-Forwarded-For names the client only now, and an open connection may be older than the block.
+                application.Use(next => context => IsBlocked(context.Client()) ? RefuseBlockedAsync(context) : next(context));
                 if (options.Autoconfig is { Host: { Length: > 0 } host } autoconfig)
                 {
                     application.UseMiddleware<AutoconfigMiddleware>(
@@ -101,6 +111,13 @@ internal static class UserTrafficHost
             loggers,
             parts.Transport,
             new HostLimits(options.MaxConnections, peer => balancers.Contains(peer as IPEndPoint), parts.Budget));
+    }
+
+    private static Task RefuseBlockedAsync(HttpContext context)
+    {
+        context.Response.StatusCode = StatusCodes.Status403Forbidden;
+        context.Response.ContentType = "text/plain; charset=utf-8";
+        return context.Response.WriteAsync("Your address is blocked.\n", context.RequestAborted);
     }
 
     // Each balancer adds an address at the end of X-Forwarded-For. The client is the last address that is not a trusted balancer. Entries further left prove

@@ -23,7 +23,7 @@ internal sealed record Diagnosis(WhyCause Cause, string Explanation, string? Adv
     /// <param name="failover">A failover at the user's store that waits for proxies, or null.</param>
     public static Diagnosis Of(
         string typed, IReadOnlyList<AdminUser> nodes, MoveListing? move, DateTimeOffset now, string config, StoppedTakeover? failover = null) =>
-        OfName(typed, nodes[0].Name)
+        OfName(typed, nodes[0].Name) ?? OfBlock(nodes)
             ?? First(nodes, node => OfLock(node, config)) ?? OfDisagreement(nodes)
             ?? First(nodes, OfAccount) ?? First(nodes, node => OfRoute(node, move, failover, config)) ?? First(nodes, OfStore)
             ?? RefusalDiagnosis.Of(nodes, now, config)
@@ -62,6 +62,13 @@ internal sealed record Diagnosis(WhyCause Cause, string Explanation, string? Adv
 
     private static Diagnosis? OfName(string typed, string name) => LoginName.BlankOf(typed) is not { } blank ? null
         : new Diagnosis(WhyCause.Name, $"'{typed}' has {blank}, so logins with it are refused. The rest is about {name}.");
+
+    private static Diagnosis? OfBlock(IReadOnlyList<AdminUser> nodes) => nodes.Where(node => node.BlockedBy is not null).ToList() is [var first, ..] blocking
+        ? new(
+            WhyCause.NetworkBlocked,
+            $"The client's address is blocked at {string.Join(", ", blocking.Select(node => node.Node))}. {first.Node} has {first.BlockedBy}.",
+            "Delete that line. If fail2ban has written it: fail2ban-client unban ADDRESS")
+        : null;
 
     private static Diagnosis? OfLock(AdminUser node, string config)
     {

@@ -55,4 +55,7 @@ internal enum WhyCause
 
     /// <summary>The user's store refuses the user, and no other has live mail.</summary>
     RefusedEverywhere,
+
+    /// <summary>The client's address is in the file of blocked networks.</summary>
+    NetworkBlocked,
 }

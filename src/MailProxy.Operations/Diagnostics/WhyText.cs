@@ -16,7 +16,8 @@ internal static class WhyText
         Add("blocked",
             nodes.SelectMany(
                 node => node.HeldBack.Select(
-                    held => $"by {node.Node} from {held.Client} since {Diagnosis.Time(held.Since)}, last {Diagnosis.Time(held.Last)}: {held.Reason}")));
+                    held => $"by {node.Node} from {held.Client} since {Diagnosis.Time(held.Since)}, last {Diagnosis.Time(held.Last)}: {held.Reason}"))
+            .Concat(nodes.Where(node => node.BlockedBy is not null).Select(node => $"by {node.Node}: {node.BlockedBy}")));
         Add("sessions", nodes.Where(node => node.Sessions > 0).Select(node => string.Create(CultureInfo.InvariantCulture, $"{node.Sessions} at {node.Node}")));
         Add("logins", nodes.SelectMany(node => node.Last.Select(login => (node.Node, Login: login))).OrderByDescending(one => one.Login.Since).Take(MostRefused)
             .Select(one => $"{Diagnosis.Time(one.Login.Since)} {one.Login.Protocol} from {one.Login.Client} at {one.Node}").DefaultIfEmpty("no proxy remembers one"));

@@ -8,7 +8,14 @@ internal static class CertificateOperations
     public static async Task<CertificatesAnswer> ListAsync(OperationCall call, CertificatesRequest _)
     {
         var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.Certificates.AskAsync, call.Stop);
-        return new(answers.Values(), answers.Unanswered());
+        var proxies = answers.Values();
+        var customers = proxies.Any(proxy => proxy.Customers is not null) ? CustomerLine.Of(proxies) : null;
+
+        // Each name is listed once, and not for each proxy.
+        return new([.. proxies.Select(proxy => proxy with { Customers = proxy.Customers is { } own ? own with { Names = [] } : null })], answers.Unanswered())
+        {
+            Customers = customers,
+        };
     }
 
     /// <summary>Makes one proxy order a new certificate by ACME, and the others take it.</summary>

@@ -17,7 +17,9 @@ public sealed record UnblockAnswer(int Forgotten, IReadOnlyList<ForgottenAt> Nod
 
     internal override IReadOnlyList<UnansweredProxy> Silent => ForgottenAt.Unanswered(Nodes);
 
-    internal override string ToText() => Forgotten == 0 ? $"{Whom} was not blocked." : $"{Whom} may log in again: the wrong passwords are forgotten.";
+    internal override string ToText() => Forgotten == 0
+        ? $"{Whom} was not blocked for wrong passwords. For locks and blocked networks, ask 'mailproxy user why'."
+        : $"{Whom} may log in again: the wrong passwords are forgotten.";
 }
 
 /// <param name="Forgotten">The number of records that this proxy has deleted; null if it did not answer.</param>

@@ -28,6 +28,12 @@ internal static class AcceptedConnection
 
             session.Transcript = node.Shared.Transcripts.Begin(session, node.Shared.Time);
             session.Transcript?.Note($"{session.Client} connects to {session.Listener.Name}");
+            if (ClientIdentity.IsBlocked(node.Shared.Settings.Blocked, session))
+            {
+                await EndWithoutClientAsync(node.Shared, session, ProxyFailure.NetworkBlocked);
+                return;
+            }
+
             var tls = TlsFor(node.Shared, session.Listener.Protocol!.Value);
             if (session.Listener.Tls == ListenerTlsMode.Implicit && !await EncryptAsync(node.Shared, session, tls, deadline))
             {
@@ -130,8 +136,8 @@ internal static class AcceptedConnection
         }
     }
 
-    // A peer that sends no valid PROXY header is not a mail client, so its connection is closed without a reply. A client with too many connections gets an
-    // error message.
+    // A peer that sends no valid PROXY header is not a mail client, so its connection is closed without a reply. A client that is blocked, or has too many
+    // connections, gets an error message.
     private static async ValueTask EndWithoutClientAsync(SessionServices services, SessionContext session, ProxyFailure failure)
     {
         if (failure == ProxyFailure.ClientLeft)
@@ -140,13 +146,13 @@ internal static class AcceptedConnection
         }
 
         services.Metrics.Failed(session.Listener.Name, failure);
-        if (failure != ProxyFailure.TooManySessions)
+        if (failure is not (ProxyFailure.TooManySessions or ProxyFailure.NetworkBlocked))
         {
             session.Connection.Abort();
         }
         else if (session.Listener.Tls != ListenerTlsMode.Implicit)
         {
-            await GoodbyeLines.SendTooManyAsync(session.Connection, session.Listener.Protocol!.Value);
+            await GoodbyeLines.RefuseAsync(session.Connection, session.Listener.Protocol!.Value, failure);
         }
     }
 

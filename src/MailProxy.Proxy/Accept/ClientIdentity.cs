@@ -1,3 +1,4 @@
+using MailProxy.Directory.Pipeline.Access;
 using MailProxy.Protocols.ProxyHeader;
 
 namespace MailProxy.Proxy.Accept;
@@ -31,6 +32,11 @@ internal static class ClientIdentity
             EndPointOf(said.Address, said.Port),
             new ForwardedClient(null, EndPointOf(said.DestinationAddress, said.DestinationPort), null, said.TimeToLive, said.Session, said.Helo));
         settings.LogForwarded(said.Session, said.TimeToLive);
+        if (IsBlocked(settings.Blocked, session))
+        {
+            return ProxyFailure.NetworkBlocked;
+        }
+
         if (settings.Served.TrySpeakFor(session.Client))
         {
             return null;
@@ -38,6 +44,19 @@ internal static class ClientIdentity
 
         session.Fail(ProxyFailure.TooManySessions, "of the client's address");
         return ProxyFailure.TooManySessions;
+    }
+
+    /// <summary>Returns true, and fails the session, if its client is in a blocked network. A trusted peer never is.</summary>
+    public static bool IsBlocked(BlockedNetworks? blocked, SessionContext session)
+    {
+        if (blocked?.EntryOf(session.Client?.Address) is not { } entry || session.Listener.Trusts(session.Client))
+        {
+            return false;
+        }
+
+        session.Fail(ProxyFailure.NetworkBlocked, entry);
+        session.EndedBy = FailureTable.LabelOf(ProxyFailure.NetworkBlocked);
+        return true;
     }
 
     private static IPEndPoint? EndPointOf(IPAddress? address, int? port) => address is null ? null : new IPEndPoint(address, port ?? 0);

@@ -52,6 +52,9 @@ public sealed class ListenerOptions
 
     internal string AuthKey => field ??= $"{Name} {Port} {string.Join('\n', AuthHeaders)}";
 
+    /// <summary>True if <see cref="TrustedPeers"/> has this peer.</summary>
+    public bool Trusts(IPEndPoint? peer) => Trusted.Contains(peer);
+
     internal PeerNetworks Trusted => field ??= new PeerNetworks(TrustedPeers);
 
     public IPEndPoint EndPoint => new(IPAddress.Parse(BoundAddress), Port);

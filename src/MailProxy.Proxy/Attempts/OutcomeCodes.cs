@@ -92,6 +92,7 @@ public static class OutcomeCodes
             StoreRefusedUnexplained => (Blame.Unknown, FaultyPart.Store, OnlyKnown),
             StoreReferred => (Blame.Unknown, FaultyPart.Routing, Everybody),
             NoRoute or UserHeld or MailboxElsewhere => (Blame.Proxy, FaultyPart.Routing, Everybody),
+            NetworkBlocked => (Blame.Client, FaultyPart.Proxy, OnlyKnown),
             Evicted => (Blame.Proxy, FaultyPart.Proxy, OnlyKnown),
             _ => (Blame.Proxy, FaultyPart.Proxy, Everybody),
         };

@@ -70,6 +70,7 @@ internal static class FailureTable
         [SessionExpired] = Ending(Unavailable, SysTemp, "421 4.3.2", "This session has expired, please log in again.", "session_expired"),
         [ClientProtocolError] = Ending("[CLIENTBUG]", "[SYS/PERM]", "421 4.5.0", "Protocol error, goodbye.", "client_protocol_error"),
         [ClientTlsFailed] = Ending("[CLIENTBUG]", "[SYS/PERM]", "421 4.7.0", "TLS failed.", "client_tls_failed", LogLevel.Information),
+        [NetworkBlocked] = Ending("[CANNOT]", "[SYS/PERM]", "421 4.7.1", "Your address is blocked.", "network_blocked"),
         [PeerNotTrusted] = Ending("[CANNOT]", "[SYS/PERM]", "421 4.7.0", "This address may not connect here.", "peer_not_trusted", LogLevel.Warning),
         [ProxyHeaderMissing] = Ending("[CANNOT]", "[SYS/PERM]", "421 4.7.0", "A PROXY protocol header comes first here.", "proxy_header_missing", LogLevel.Warning),
         [ProxyHeaderUnexpected] = Ending(

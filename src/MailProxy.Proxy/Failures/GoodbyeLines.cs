@@ -25,9 +25,9 @@ internal static class GoodbyeLines
         }
     }
 
-    /// <summary>Tells a client that it has too many connections. Throws <see cref="IOException"/> when the client has closed the connection.</summary>
-    public static Task SendTooManyAsync(ConnectionContext connection, MailProtocol protocol) =>
-        connection.Transport.Output.WriteAsync(Of(protocol, ProxyFailure.TooManySessions)).AsTask();
+    /// <summary>Tells a client why it gets no greeting. Throws <see cref="IOException"/> when the client has closed the connection.</summary>
+    public static Task RefuseAsync(ConnectionContext connection, MailProtocol protocol, ProxyFailure failure) =>
+        connection.Transport.Output.WriteAsync(Of(protocol, failure)).AsTask();
 
     private static string LineOf(MailProtocol protocol, FailureRow row) => protocol switch
     {

@@ -128,4 +128,7 @@ public enum ProxyFailure
 
     /// <summary>The store has refused a login in words that may mean a wrong password, a barred account or an outage.</summary>
     StoreRefusedUnexplained,
+
+    /// <summary>The client's address is in the file of blocked networks.</summary>
+    NetworkBlocked,
 }

@@ -126,6 +126,11 @@ public sealed class LimitOptions
     public int ConnectionsPerAddress { get; set; } = 1_000;
 
     /// <summary>
+    /// File with addresses and networks whose connections are refused, one on each line. It need not exist. A change applies within 5 s.
+    /// </summary>
+    public string BlockedNetworksFile { get; set; } = "blocked-networks";
+
+    /// <summary>
     /// Maximum number of sessions of one user, in all protocols together. If the section Shared is configured, the sessions on all proxies count together.
     /// Otherwise each proxy counts only its own. 0: no limit.
     /// </summary>

@@ -40,7 +40,7 @@ public sealed class AskedNames(TimeProvider time)
                 {
                     Forget(name);
                 }
-                else if (!IsCovered(name, earlier) && _covered.Contains(name))
+                else if (!IsCovered(name, earlier) && _covered.Contains(name) && settings.FindMore?.Invoke(name, time.GetUtcNow()) is null)
                 {
                     lost.Add(name);
                 }

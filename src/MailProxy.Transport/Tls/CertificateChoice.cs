@@ -8,6 +8,7 @@ public sealed class CertificateChoice
 {
     private readonly Dictionary<string, Candidate[]> _byName;
     private readonly Candidate[] _all;
+    private readonly Func<string, DateTimeOffset, ServerCertificate?>? _findMore;
 
     /// <summary>The settings must have at least one certificate.</summary>
     public CertificateChoice(TlsServerSettings settings)
@@ -18,6 +19,7 @@ public sealed class CertificateChoice
             throw new ArgumentException("TLS needs at least one certificate.", nameof(settings));
         }
 
+        _findMore = settings.FindMore;
         _all = [.. settings.Certificates.Select(certificate =>
             new Candidate(certificate, ReferenceEquals(certificate, settings.Provided?.Certificate) ? settings.Provided : null))];
         _byName = _all.OrderBy(candidate => candidate.Rank).SelectMany(candidate => candidate.Names, (candidate, name) => (Candidate: candidate, Name: name))
@@ -29,8 +31,13 @@ public sealed class CertificateChoice
     /// <param name="serverName">Null if the client asks for no name. The client then gets the default, as with an unknown name.</param>
     public IReadOnlyList<X509Certificate2> For(string? serverName, DateTimeOffset now)
     {
-        var chosen = (serverName is null ? null : Fitting(serverName, now)) ?? Default(now);
-        return chosen.ConvertAll(candidate => candidate.Certificate);
+        var fitting = serverName is null ? null : Fitting(serverName, now);
+        if (serverName is not null && fitting?[0].IsValidAt(now) != true && _findMore?.Invoke(serverName, now) is { } found)
+        {
+            return [found.Certificate];
+        }
+
+        return (fitting ?? Default(now)).ConvertAll(candidate => candidate.Certificate);
     }
 
     /// <summary>True if a certificate has this name, itself or by a wildcard, whether it is valid or not.</summary>

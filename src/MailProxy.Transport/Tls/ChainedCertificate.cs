@@ -5,7 +5,7 @@ public sealed class ChainedCertificate : X509Certificate2
 {
     private readonly X509Certificate2Collection? _intermediates;
 
-    internal ChainedCertificate(X509Certificate2 certificate, X509Certificate2Collection? intermediates)
+    public ChainedCertificate(X509Certificate2 certificate, X509Certificate2Collection? intermediates)
         : base(certificate) => _intermediates = intermediates;
 
     /// <summary>Returns what SslStream needs to present a certificate. If <see cref="PemFiles.LoadWithKey"/> has read it, its chain is sent too.</summary>

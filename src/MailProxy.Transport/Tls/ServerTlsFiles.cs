@@ -114,6 +114,15 @@ public sealed class ServerTlsFiles : IDisposable
         }
     }
 
+    /// <summary>Sets <see cref="TlsServerSettings.FindMore"/>, also for later settings.</summary>
+    public void AlsoServe(Func<string, DateTimeOffset, ServerCertificate?> findMore)
+    {
+        lock (_gate)
+        {
+            Tls.Replace(Tls.Current with { FindMore = findMore });
+        }
+    }
+
     /// <summary>Stops checking and clears the ticket keys.</summary>
     public void Dispose()
     {
@@ -174,7 +183,7 @@ public sealed class ServerTlsFiles : IDisposable
             _tickets.Randomize();
         }
 
-        Tls.Replace(settings with { TicketKeys = _tickets });
+        Tls.Replace(settings with { TicketKeys = _tickets, FindMore = Tls.Current.FindMore });
         _refusal = FolderRefusal();
         if (isNew)
         {

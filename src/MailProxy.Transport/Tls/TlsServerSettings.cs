@@ -34,8 +34,15 @@ public sealed record TlsServerSettings(
     /// <summary>The one of <see cref="Certificates"/> that does not come from a file; null if all do.</summary>
     internal ServerCertificate? Provided { get; init; }
 
+    /// <summary>
+    /// Finds a valid <see cref="ChainedCertificate"/> for a host name for which <see cref="Certificates"/> has no valid one. Its answers may change while these
+    /// settings are in use.
+    /// </summary>
+    public Func<string, DateTimeOffset, ServerCertificate?>? FindMore { get; init; }
+
     /// <summary>Has the last word on client certificates; null if the TLS library has.</summary>
     internal ClientTrust? ClientTrust { get; init; }
 
-    public X509Certificate2Collection? IntermediatesOf(X509Certificate2 certificate) => Chains.GetValueOrDefault(certificate.Thumbprint, Intermediates);
+    public X509Certificate2Collection? IntermediatesOf(X509Certificate2 certificate) =>
+        Chains.GetValueOrDefault(certificate.Thumbprint, ChainedCertificate.IntermediatesOf(certificate) ?? Intermediates);
 }

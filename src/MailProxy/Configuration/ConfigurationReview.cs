@@ -8,7 +8,7 @@ internal static class ConfigurationReview
 {
     /// <summary>Returns the problems of a proxy's configuration, one sentence each. Contacts no server.</summary>
     public static IEnumerable<string> Find(ProxyConfig config) => CertificateReview.Find(config, DateTimeOffset.UtcNow).Concat(HomeReview.Find(config))
-        .Concat(PeerReview.Find(config))
+        .Concat(PeerReview.Find(config)).Concat(ListReview.Find(config))
         .Concat(config.Tls.FindFolderProblems().Select(problem => $"Tls:Folder: {problem}"))
         .Concat((config.Transport == TransportKind.Portable || config.Http.Tls) && config.Tls.HasOnlyDheCiphers()
             ? ["Tls:Ciphers: HTTPS and the portable transport have no DHE, so they refuse all clients with TLS 1.2. Add ECDHE ciphers."] : []);

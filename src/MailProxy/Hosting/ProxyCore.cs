@@ -1,3 +1,4 @@
+using MailProxy.Directory.Pipeline.Access;
 using MailProxy.Proxy.Accounts;
 using MailProxy.Proxy.Attempts;
 using MailProxy.Proxy.History;
@@ -19,7 +20,7 @@ internal sealed class ProxyCore
     {
         (Config, Loggers, Time) = (config, loggers, time);
         Logger = loggers.CreateLogger<ProxyNode>();
-        Certificates = parts.Add(new ProxyCertificates(config, loggers, Logger, time), (_, stop) => StartTlsAndWarmupAsync(stop));
+        Certificates = parts.Add(new ProxyCertificates(config, loggers, Logger, time, () => Directory!), (_, stop) => StartTlsAndWarmupAsync(stop));
         Tokens = parts.Add(StoreTokenFile.Signer(config.Stores, Logger, time));
         Shared = parts.Add(RedisCounts.Create(config.Shared, loggers, time), (counts, _) => counts!.StartAsync());
         var saved = parts.Add(
@@ -27,7 +28,7 @@ internal sealed class ProxyCore
         _knownUsers = new(saved?.Memory ?? SuccessMemory.Empty());
         var isAsked = config.Admin.IsOn || !string.IsNullOrEmpty(config.Http.Admin) || config.Telemetry.Collector.Length > 0;
         Traffic = isAsked ? new TrafficTally(time) { LastLogins = config.Admin.IsOn ? new(time) : null } : null;
-        Directory = parts.Add(new SwitchingDirectory(CreateDirectory(config), time), (directory, stop) => directory.StartAsync(stop).AsTask());
+        Directory = parts.Add(new SwitchingDirectory(CreateDirectory(config), time), StartDirectoryAsync);
         var relays = parts.Add(
             config.Relay.PoolService.Length == 0 ? null : new ConsulRelays(config.Relay.PoolService, config.Consul, loggers, time), pool => pool!.Start());
         Routing = parts.Add<IRoutingSource>(
@@ -36,6 +37,7 @@ internal sealed class ProxyCore
         Known = parts.Add(config.Admin.IsOn && Routing is RoutingService ? new KnownProxies(config.Consul, time) : null, proxies => proxies!.Start());
         AccessLog = parts.Add(AccessLog.Create(config.AccessLog, config.Node.Name, loggers.CreateLogger("MailProxy.Proxy"), time));
         History = parts.Add(config.History.Folder.Length == 0 ? null : new MailHistory(config.History, config.Node.Name, time));
+        Blocked = parts.Add(new BlockedNetworks(config.Limits.BlockedNetworksFile, Logger, time));
         Logins = new LockingDirectory(Directory, Routing.Router);
 
         // The transports come before everything that opens connections. HTTP gets a separate transport with separate threads, because a web request can take
@@ -80,6 +82,8 @@ internal sealed class ProxyCore
 
     public MailHistory? History { get; }
 
+    public BlockedNetworks Blocked { get; }
+
     public IMailTransport Transport { get; }
 
     public LinuxTransport? HttpTransport { get; }
@@ -105,7 +109,7 @@ internal sealed class ProxyCore
         var health = parts.Add(new StoreHealthMonitor(Config.Stores.Health, Logger, Time, Random.Shared));
         var limits = Shared is null ? null : new SharedLimits(Shared);
         var proxy = parts.Add(new ProxyNode(
-            ProxyReload.SettingsOf(Config, Certificates, Tokens), Transport, Logins, Routing.Router, Logger, Time, Random.Shared,
+            ProxyReload.SettingsOf(Config, this), Transport, Logins, Routing.Router, Logger, Time, Random.Shared,
             new SharedParts(limits, health, limits, relays) { KnownUsers = _knownUsers }));
         proxy.RecordTraffic(Traffic, History);
         if (AccessLog is not null)
@@ -119,6 +123,12 @@ internal sealed class ProxyCore
         }
 
         return proxy;
+    }
+
+    private async Task StartDirectoryAsync(SwitchingDirectory directory, CancellationToken stop)
+    {
+        await directory.StartAsync(stop);
+        await Certificates.StartCustomersAsync(stop);
     }
 
     // The warm-up runs while the later parts start.

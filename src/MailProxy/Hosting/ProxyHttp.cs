@@ -22,6 +22,7 @@ internal static class ProxyHttp
         var users = new UserTrafficParts(core.Logins, core.Routing.Router, stores)
         {
             TlsFor = core.Certificates.Server is { } server ? server.Tls.OptionsFor : null,
+            Blocked = core.Blocked,
             Health = core.Proxy.Health,
             Mail = OfferedServices.Of(core.Config.Listeners),
             SignOuts = core.Shared?.SignOuts,

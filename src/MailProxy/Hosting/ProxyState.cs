@@ -56,7 +56,7 @@ internal sealed class ProxyState
         new ReadinessCheck(CheckNames.Listeners, () => IsBound ? null : "not bound yet"),
         new ReadinessCheck(CheckNames.Drain, () => IsDraining ? "this node is draining" : null),
         new ReadinessCheck(CheckNames.OpenFiles, () => OpenFiles.Unreadiness),
-        new ReadinessCheck(CheckNames.Configuration, () => null, () => Reload.Notice, needsCare: true),
+        new ReadinessCheck(CheckNames.Configuration, () => null, ConfigurationNotice, needsCare: true),
         new ReadinessCheck(CheckNames.Certificates, () => null, CertificateNotice, needsCare: true),
         new ReadinessCheck(CheckNames.Directory, () => _core.Directory.Unreadiness, () => _core.Directory.Notice, needsCare: true),
         new ReadinessCheck(CheckNames.Routing, () => _core.Routing.Router.Unreadiness, () => _core.Routing.Detail),
@@ -66,6 +66,12 @@ internal sealed class ProxyState
         new ReadinessCheck(
             CheckNames.Log, () => null, () => (_core.Loggers as LeveledLoggerFactory)?.Notice ?? _core.AccessLog?.Notice ?? _core.History?.Notice),
     ];
+
+    private string? ConfigurationNotice()
+    {
+        string[] all = [.. new[] { Reload.Notice, _core.Blocked.Notice, _core.Certificates.CustomersProblem }.OfType<string>()];
+        return all.Length == 0 ? null : string.Join("; ", all);
+    }
 
     private string? CertificateNotice()
     {

@@ -4,9 +4,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Fail2ban;
 
-/// <summary>
-/// Debian's fail2ban with the filter and jail that MailProxy ships. It reads a log file and records whom it would ban. It does not touch the firewall.
-/// </summary>
+/// <summary>Debian's fail2ban with the filter, jail and action that MailProxy ships. It reads a log file, and writes blocked-networks in its folder.</summary>
 internal sealed class Fail2banServer : WatchedProcess
 {
     private Fail2banServer(ProcessStartInfo start)
@@ -40,12 +38,9 @@ internal sealed class Fail2banServer : WatchedProcess
                 [mailproxy]
                 backend = polling
                 logpath = {log}
-                action = note
                 """,
-            ["action.d/note.conf"] = """
-                [Definition]
-                actionban = true
-                """,
+            ["action.d/mailproxy.conf"] = await File.ReadAllTextAsync(Shipped("action.conf")),
+            ["action.d/mailproxy.local"] = $"[Init]\nfile = {folder.File("blocked-networks")}",
             ["jail.d/mailproxy.conf"] = await File.ReadAllTextAsync(Shipped("jail.conf")),
             ["filter.d/mailproxy.conf"] = await File.ReadAllTextAsync(Shipped("filter.conf")),
         })

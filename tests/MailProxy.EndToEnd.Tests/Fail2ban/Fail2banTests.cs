@@ -45,10 +45,17 @@ public sealed class Fail2banTests : IDisposable
         // when it is asked to stop.
         var last = guessed.Replace("198.51.100.7", "198.51.100.99", StringComparison.Ordinal);
         await File.WriteAllTextAsync(_folder.File("log"), $"{proxy.Output}\n{last}\n", TestContext.Current.CancellationToken);
+        var blocked = _folder.File("blocked-networks");
+        await File.WriteAllTextAsync(blocked, "203.0.113.0/24 # by hand");
         await using var fail2ban = await Fail2banServer.StartAsync(_folder, _folder.File("log"));
         await fail2ban.SeeAsync("[mailproxy] Ban 198.51.100.7");
         await fail2ban.SeeAsync("[mailproxy] Ban 198.51.100.99");
         Assert.Equal(2, fail2ban.CountOf("] Ban "));
+        string[] lines = ["203.0.113.0/24 # by hand", "198.51.100.7 # fail2ban mailproxy", "198.51.100.99 # fail2ban mailproxy"];
+        await Eventually.TrueAsync(() => File.ReadAllLines(blocked).SequenceEqual(lines), () => File.ReadAllText(blocked) + fail2ban.Output);
+
+        (await ForeignProgram.RunAsync("fail2ban-client", ["-s", _folder.File("fail2ban/socket"), "unban", "198.51.100.7"])).Expect(0);
+        await Eventually.TrueAsync(() => File.ReadAllLines(blocked).SequenceEqual([lines[0], lines[2]]), () => File.ReadAllText(blocked) + fail2ban.Output);
     }
 
     // Tries the logins on one connection, with a PROXY header that gives the client's address.

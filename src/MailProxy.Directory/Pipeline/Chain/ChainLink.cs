@@ -37,6 +37,9 @@ internal sealed class ChainLink
     /// <summary>True if the provider lists no domains. It is then responsible for all domains that no other provider lists.</summary>
     public bool IsForAll => _domains.Count == 0 && _parents.Length == 0;
 
+    /// <summary>The link's own list of domains, or null if only its provider can list them.</summary>
+    public IEnumerable<string>? ListedDomains => IsForAll || _parents.Length > 0 ? null : _domains;
+
     public bool Names(string domain) => DomainForms.ToAscii(LowerCase.Of(domain)) is var one
         && (_domains.Contains(one) || _parents.Any(parent => one.Length > parent.Length && one.EndsWith(parent, StringComparison.Ordinal)));
 }

@@ -106,6 +106,23 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
     public ValueTask<LookupResult> LookUpAfreshAsync(string address, CancellationToken cancellationToken) =>
         LookUpAsync(address, isFresh: true, cancellationToken);
 
+    public async Task<UserListing> ListDomainsAsync(CancellationToken cancellationToken)
+    {
+        var all = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var link in links.Where(link => link.Users is null))
+        {
+            var listing = link.ListedDomains is { } listed ? UserListing.Of(listed) : await link.Provider.ListDomainsAsync(cancellationToken);
+            if (listing.Names is null)
+            {
+                return UserListing.Failed($"{link.Name}: {listing.Problem}");
+            }
+
+            all.UnionWith(listing.Names.Where(domain => link.IsForAll || link.Names(domain)));
+        }
+
+        return UserListing.Of(all);
+    }
+
     public bool HasDomainOf(string name) => links.Any(link => link.Provider.HasDomainOf(name) || link.Names(name[(name.LastIndexOf('@') + 1)..]));
 
     public int Forget(string user) => links.Sum(link => link.Provider.Forget(user));

@@ -79,6 +79,8 @@ public sealed class HttpUserDirectory : IDirectoryProvider
 
     public bool HasDomainOf(string name) => _domains.HasDomainOf(name);
 
+    public Task<UserListing> ListDomainsAsync(CancellationToken cancellationToken) => Task.FromResult(_domains.Listing);
+
     public ValueTask DisposeAsync() => _services.DisposeAsync();
 
     private async ValueTask<LookupResult> LookUpAsync(string address, bool isForMail, CancellationToken cancellationToken)

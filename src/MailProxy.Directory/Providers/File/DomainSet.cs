@@ -12,6 +12,8 @@ internal sealed class DomainSet
 
     public bool IsEmpty => _domains.Count == 0;
 
+    public UserListing Listing => IsEmpty ? UserListing.Failed("its settings name no Domains") : UserListing.Of(_domains.Keys);
+
     public bool Contains(string domain) => _domains.ContainsKey(DomainForms.ToAscii(LowerCase.Of(domain)));
 
     public bool HasDomainOf(string name) => name.LastIndexOf('@') is > 0 and var at && at < name.Length - 1 && Contains(name[(at + 1)..]);

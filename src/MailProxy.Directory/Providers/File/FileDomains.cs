@@ -46,6 +46,8 @@ internal sealed class FileDomains
         return domains;
     }
 
+    public IEnumerable<string> All => Enumerable.Range(0, Count).Select(index => Encoding.UTF8.GetString(_octets[index]));
+
     public bool Contains(ReadOnlySpan<byte> domain) => _octets.Find(domain) >= 0;
 
     public void Judge(JsonFile file)

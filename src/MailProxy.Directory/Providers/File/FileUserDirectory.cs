@@ -93,6 +93,9 @@ public sealed class FileUserDirectory : IDirectoryProvider
 
     public bool HasDomainOf(string name) => _current.Table?.LookUp(name) is { Outcome: not LookupOutcome.NotOurDomain };
 
+    public Task<UserListing> ListDomainsAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(_current.Table is { } table ? UserListing.Of(table.Domains) : UserListing.Failed(_current.Problem ?? ""));
+
     public IEnumerable<string>? ListUsers() =>
         _current.Table is { } table ? Enumerable.Range(0, table.UserCount).Select(user => table.UserOf(user).Name) : null;
 

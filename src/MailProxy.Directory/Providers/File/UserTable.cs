@@ -20,6 +20,8 @@ internal sealed class UserTable(
 
     public int UserCount => users.Length;
 
+    public IEnumerable<string> Domains => domains.All;
+
     /// <summary>The number of the first user without a home in each domain.</summary>
     public IEnumerable<int> Homeless
     {

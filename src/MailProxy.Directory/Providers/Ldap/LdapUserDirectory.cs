@@ -119,6 +119,9 @@ public sealed class LdapUserDirectory : IDirectoryProvider
     public async Task<UserListing> ListUsersAsync(CancellationToken cancellationToken) =>
         _parts is { } parts ? await new LdapUserList(_options, parts).ReadAsync(cancellationToken) : UserListing.Failed(_problem ?? "");
 
+    public async Task<UserListing> ListDomainsAsync(CancellationToken cancellationToken) =>
+        _options.DomainFilter.Length == 0 ? UserListing.Of(_options.Domains) : (await ListUsersAsync(cancellationToken)).ToDomains();
+
     public bool HasDomainOf(string name) => LdapName.Parse(name, "") is { } parsed && _parts?.Domains.IsListed(parsed) == true;
 
     public int Forget(string user) => _parts?.Wrong.Forget(user) ?? 0;

@@ -62,6 +62,8 @@ public sealed class OAuthUserDirectory : IDirectoryProvider
 
     public bool HasDomainOf(string name) => _domains.HasDomainOf(name);
 
+    public Task<UserListing> ListDomainsAsync(CancellationToken cancellationToken) => Task.FromResult(_domains.Listing);
+
     public ValueTask DisposeAsync() => _verifier.DisposeAsync();
 
     private AuthenticationResult Accept(AuthenticationRequest request, TokenVerdict verdict, TokenClaims claims)

@@ -84,6 +84,8 @@ internal sealed class StoreUserDirectory(StoreDirectoryOptions options, StoreChe
 
     public bool HasDomainOf(string name) => _domains.HasDomainOf(name);
 
+    public Task<UserListing> ListDomainsAsync(CancellationToken cancellationToken) => Task.FromResult(_domains.Listing);
+
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     private static DirectoryUser UserOf(string name) => new(name, null, FrozenDictionary<string, string>.Empty) { IsOfStore = true };

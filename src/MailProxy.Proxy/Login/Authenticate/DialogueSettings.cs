@@ -1,3 +1,5 @@
+using MailProxy.Directory.Pipeline.Access;
+
 namespace MailProxy.Proxy.Login.Authenticate;
 
 /// <param name="tls">The TLS settings for STARTTLS, or null if this node has no certificate.</param>
@@ -15,6 +17,8 @@ internal sealed class DialogueSettings(
     public ListenerOptions Listener => session.Listener;
 
     public LimitOptions Limits => services.Settings.Limits;
+
+    public BlockedNetworks? Blocked => services.Settings.Blocked;
 
     public ClientOffers Offers => services.Offers;
 

@@ -73,8 +73,11 @@ internal sealed class ProxyAdmin(
     public async Task<AdminUser> UserAsync(string name, string? protocol, IPAddress? client, CancellationToken cancellationToken)
     {
         var user = await _users.LookAsync(name, protocol, client, cancellationToken);
+        var peer = client is null ? null : new IPEndPoint(client, 0);
+        var isChecked = state.Listeners.Bound.Any(entry => !entry.Listener.Trusts(peer));
         return user with
         {
+            BlockedBy = isChecked ? core.Blocked.EntryOf(client) : null,
             Last = [.. lastLogins.Of(user.Name).Select(login => new AdminLogin(login.Time, login.Protocol, login.Client))],
             Locked = LockNames.NoteOf(core.Routing.Router.Locks, user.Name),
             LockName = LockNames.Find(core.Routing.Router.Locks, user.Name),

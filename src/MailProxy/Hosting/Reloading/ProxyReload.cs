@@ -27,8 +27,12 @@ internal sealed class ProxyReload(
         MasterSeparator = config.Authentication.MasterSeparator,
     };
 
+    public static ProxySettings SettingsOf(ProxyConfig config, ProxyCore core) =>
+        SettingsOf(config, core.Certificates, core.Tokens) with { Blocked = core.Blocked };
+
     protected override IReadOnlyList<string> ReadFiles()
     {
+        parts.Blocked.Use(Running.Limits.BlockedNetworksFile);
         parts.Certificates.Reload();
         parts.Tokens?.Reload();
         access?.Reload();
@@ -48,7 +52,7 @@ internal sealed class ProxyReload(
 
     protected override async Task<IReadOnlyList<string>> UseSecretsAsync()
     {
-        parts.Proxy.Use(SettingsOf(Running, parts.Certificates, parts.Tokens));
+        parts.Proxy.Use(SettingsOf(Running, parts));
         var trust = DirectoryTrust.DigestOf(Running.Directory);
         if (trust == _directoryTrust)
         {
@@ -70,7 +74,7 @@ internal sealed class ProxyReload(
 
     protected override async Task<IReadOnlyList<string>> ApplyAsync(ProxyConfig next, string[] changed)
     {
-        var settings = SettingsOf(next, parts.Certificates, parts.Tokens);
+        var settings = SettingsOf(next, parts);
         access?.Use(next.Admin);
         if (IsIn("Tls", changed))
         {
@@ -90,6 +94,11 @@ internal sealed class ProxyReload(
         }
 
         parts.Proxy.Use(settings);
+        if (IsIn("Limits:BlockedNetworksFile", changed))
+        {
+            parts.Blocked.Use(next.Limits.BlockedNetworksFile);
+        }
+
         if (IsIn("Stores:Access", changed))
         {
             (parts.Routing as RoutingService)?.Fix(next.Stores.FixedStores());
