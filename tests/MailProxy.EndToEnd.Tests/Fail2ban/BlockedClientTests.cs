@@ -18,7 +18,7 @@ public sealed class BlockedClientTests
         using var folder = new TempDirectory();
         var (admin, web, health, encrypted) = (HeldPort.Take(), HeldPort.Take(), HeldPort.Take(), HeldPort.Take());
         var file = await SmallProxy.ConfigureAsync(folder, "auto", 1);
-        using var certificate = TestAuthority.Shared.Server();
+        var certificate = TestAuthority.Shared.Server();
         await File.WriteAllTextAsync(folder.File("tls.crt"), certificate.ExportCertificatePem());
         await File.WriteAllTextAsync(folder.File("tls.key"), certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
         await File.WriteAllTextAsync(folder.File("admin.token"), "operators-token-1234");
