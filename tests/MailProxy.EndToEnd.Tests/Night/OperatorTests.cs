@@ -22,10 +22,10 @@ public sealed class OperatorTests
             mailproxy operators add carl --read-only > carl.token
             echo 'a line with a mistake' >> operators
             """]);
-        Assert.Matches("ann +change", listed.Expect(0).Output);
+        Assert.Matches("(?s)ann +change.*eve +support", listed.Expect(0).Output);
         string TokenOf(string name) => File.ReadAllText(proxy.Folder.File($"{name}.token")).Trim();
         Assert.DoesNotContain(TokenOf("ann"), await File.ReadAllTextAsync(proxy.Folder.File("operators"), TestContext.Current.CancellationToken), StringComparison.Ordinal);
-        Assert.Contains("line 3 of", await proxy.RunAsync(1, "proxies", "reload", "relaying"), StringComparison.Ordinal);
+        Assert.Contains("line 4 of", await proxy.RunAsync(1, "proxies", "reload", "relaying"), StringComparison.Ordinal);
 
         foreach (var (name, status) in new[] { ("bob", 401), ("carl", 403), ("ann", 200) })
         {
@@ -45,7 +45,7 @@ public sealed class OperatorTests
         [
             "terminal: operators add ann: done", "terminal: operators remove bob: done", "terminal: proxies reload relaying: exit code 1",
             $"ann (own token): user lock {Alice} --reason=stolen: done", $"ann (own token): POST /v1/flush?user={Alice}: done",
-            $"terminal: user unlock {Alice}: done", "an HTTP client: user lock alcie@example.org: exit code 1: The directory does not know",
+            $"terminal: user unlock {Alice}: done", "an HTTP client: user lock alcie@example.org: done with a warning: The directory does not know",
         ];
         Assert.All(expected, start => Assert.Single(lines, line => line.StartsWith(start, StringComparison.Ordinal)));
         Assert.Contains(": mail: ", lines.Last(), StringComparison.Ordinal);
