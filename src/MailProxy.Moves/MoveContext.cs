@@ -1,8 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Directory;
-using MailProxy.Moves.Copying;
-using MailProxy.Moves.OldCopies;
-using MailProxy.Routing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Moves;

@@ -1,5 +1,3 @@
-using MailProxy.Moves.OldCopies;
-
 namespace MailProxy.Moves;
 
 /// <summary>

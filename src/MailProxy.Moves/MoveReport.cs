@@ -1,4 +1,3 @@
-using System.Globalization;
 using MailProxy.Runtime;
 
 namespace MailProxy.Moves;

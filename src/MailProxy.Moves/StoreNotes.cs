@@ -1,5 +1,3 @@
-using MailProxy.Moves.OldCopies;
-
 namespace MailProxy.Moves;
 
 /// <summary>What an operator must know about two stores before users move between them, whoever these are.</summary>

@@ -1,5 +1,4 @@
 using MailProxy.Directory;
-using MailProxy.Routing;
 
 namespace MailProxy.Moves;
 

@@ -1,6 +1,4 @@
 using MailProxy.Directory;
-using MailProxy.Moves.Copying;
-using MailProxy.Moves.OldCopies;
 using MailProxy.Moves.Pins;
 
 namespace MailProxy.Moves;

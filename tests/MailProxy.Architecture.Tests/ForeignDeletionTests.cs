@@ -6,7 +6,7 @@ namespace MailProxy.Architecture.Tests;
 /// <summary>Only the gate can delete mail at a store that is no reference store.</summary>
 public sealed partial class ForeignDeletionTests
 {
-    private const string Project = "src/MailProxy.ForeignStores";
+    private const string Project = "src/MailProxy.Moves/ForeignStores";
 
     [Fact]
     public void One_file_has_the_commands_that_delete() => Assert.Equal(["Deletions.cs"], FilesWith(Commands()));

@@ -15,21 +15,20 @@ public sealed class ReferenceTests
         ["MailProxy.Directory"] = ["MailProxy.Runtime"],
         ["MailProxy.Routing"] = ["MailProxy.Runtime"],
 
-        // To move a user to another store, this project looks up the user (Directory), changes the route (Routing), and calls the stores' move API.
-        ["MailProxy.Moves"] = ["MailProxy.Directory", "MailProxy.Routing", "MailProxy.MoveApi", "MailProxy.Transport"],
+        // To move a user to another store, this project looks up the user (Directory), changes the route (Routing), and logs in (Proxy).
+        ["MailProxy.Moves"] = ["MailProxy.Directory", "MailProxy.Routing", "MailProxy.MoveApi", "MailProxy.Transport", "MailProxy.Proxy"],
         ["MailProxy.Dev"] = ["MailProxy.Runtime", "MailProxy.Routing"],
         ["MailProxy.Certificates"] = ["MailProxy.Runtime", "MailProxy.Http"],
         ["MailProxy.Proxy"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
         ["MailProxy.Http"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
         ["MailProxy.Operations"] = ["MailProxy.Runtime", "MailProxy.Http", "MailProxy.Moves", "MailProxy.Proxy"],
-        ["MailProxy.ForeignStores"] = ["MailProxy.Moves", "MailProxy.Proxy"],
         ["MailProxy.WebConsole"] = ["MailProxy.Http", "MailProxy.Operations"],
         ["MailProxy.Store"] = ["MailProxy.Runtime", "MailProxy.MoveApi", "MailProxy.Protocols", "MailProxy.Transport"],
         ["MailProxy"] =
         [
             "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing", "MailProxy.Proxy", "MailProxy.Http",
             "MailProxy.WebConsole", "MailProxy.Store", "MailProxy.Moves", "MailProxy.Operations", "MailProxy.Dev", "MailProxy.Runtime", "MailProxy.Logging",
-            "MailProxy.Certificates", "MailProxy.ForeignStores",
+            "MailProxy.Certificates",
         ],
     };
 

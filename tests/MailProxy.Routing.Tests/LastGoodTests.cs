@@ -157,7 +157,7 @@ public sealed class LastGoodTests : IDisposable
         var service = new RoutingService(cluster.Options, log, TimeProvider.System);
         if (isProxy)
         {
-            service.TakePart(new MoveParticipation("proxy-1", "1"), new Moves.ScriptedPresence());
+            service.TakePart(new MoveParticipation("proxy-1", "1"), new Membership.ScriptedPresence());
         }
 
         service.KeepLastGood(new RoutingSnapshotOptions { File = FilePath, After = after });

@@ -1,4 +1,4 @@
-using MailProxy.Routing.Tests.Moves;
+using MailProxy.Routing.Tests.Membership;
 using MailProxy.Testing;
 using Xunit;
 

@@ -1,5 +1,4 @@
 using MailProxy.Directory.Import;
-using MailProxy.Routing;
 
 namespace MailProxy.Moves.Bulk;
 

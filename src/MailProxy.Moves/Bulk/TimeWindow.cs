@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>The hours of each day, in UTC, in which moves may begin. A window may span midnight.</summary>

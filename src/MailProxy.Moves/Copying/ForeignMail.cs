@@ -1,5 +1,3 @@
-using MailProxy.Routing;
-
 namespace MailProxy.Moves.Copying;
 
 /// <summary>Finds the messages at a new store that never came from the old one.</summary>

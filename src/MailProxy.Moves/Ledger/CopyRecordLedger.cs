@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace MailProxy.Moves.Ledger;
 
 /// <summary>Keeps the records of old copies that were over quota. A record is never a reason to delete.</summary>

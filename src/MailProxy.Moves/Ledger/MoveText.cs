@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using MailProxy.Routing;
 
 namespace MailProxy.Moves.Ledger;
 

@@ -1,6 +1,3 @@
-using System.Text;
-using MailProxy.Routing;
-
 namespace MailProxy.Moves.Ledger;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using System.Text;
 using MailProxy.Routing.Failover.Places;
 
 namespace MailProxy.Moves.Ledger;

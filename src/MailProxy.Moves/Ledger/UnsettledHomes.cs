@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using MailProxy.Directory.Homes;
 
 namespace MailProxy.Moves.Ledger;

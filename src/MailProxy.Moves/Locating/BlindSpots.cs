@@ -1,5 +1,3 @@
-using MailProxy.Moves.OldCopies;
-
 namespace MailProxy.Moves.Locating;
 
 /// <summary>Where users may have mail that no store can be asked about.</summary>

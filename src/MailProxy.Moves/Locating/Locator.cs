@@ -1,5 +1,4 @@
 using MailProxy.Directory;
-using MailProxy.Moves.OldCopies;
 
 namespace MailProxy.Moves.Locating;
 

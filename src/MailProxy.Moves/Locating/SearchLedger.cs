@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text;
-using MailProxy.Routing;
-
 namespace MailProxy.Moves.Locating;
 
 /// <summary>Keeps the result of the last search in Consul, for <c>status</c>. It is never a reason to change a route or mail.</summary>

@@ -1,5 +1,4 @@
 using MailProxy.Moves.Bulk;
-using MailProxy.Moves.OldCopies;
 
 namespace MailProxy.Moves.Locating;
 

@@ -1,5 +1,3 @@
-using MailProxy.Moves.OldCopies;
-
 namespace MailProxy.Moves.Locating;
 
 /// <summary>Runs <c>mailproxy user serve</c>: lets a store serve what it has of a user, and pins the user there.</summary>

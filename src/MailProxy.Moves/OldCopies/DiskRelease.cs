@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using MailProxy.Moves.Bulk;
 using MailProxy.Moves.Locating;
-using MailProxy.Routing;
 
 namespace MailProxy.Moves.OldCopies;
 

@@ -1,5 +1,3 @@
-using MailProxy.Routing;
-
 namespace MailProxy.Moves.OldCopies;
 
 /// <summary>

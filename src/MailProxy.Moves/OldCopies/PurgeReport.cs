@@ -1,5 +1,4 @@
 using MailProxy.Moves.Bulk;
-using MailProxy.Routing;
 using MailProxy.Runtime;
 
 namespace MailProxy.Moves.OldCopies;

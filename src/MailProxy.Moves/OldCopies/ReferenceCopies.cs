@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using MailProxy.Moves.Locating;
-using MailProxy.Routing;
 
 namespace MailProxy.Moves.OldCopies;
 

@@ -1,5 +1,3 @@
-using MailProxy.Routing;
-
 namespace MailProxy.Moves.OldCopies;
 
 /// <summary>One user's old copy at a reference store. The store compares it with the live mail, and sets aside what that lacks.</summary>

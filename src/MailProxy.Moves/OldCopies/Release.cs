@@ -1,5 +1,3 @@
-using MailProxy.Routing;
-
 namespace MailProxy.Moves.OldCopies;
 
 /// <summary>Reads the live mailbox after a deletion, and takes what it returns out of the files that were saved before.</summary>

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace MailProxy.Moves.OldCopies;
 
 /// <summary>The digests of all that is in one set-aside file.</summary>

@@ -1,5 +1,3 @@
-using MailProxy.Routing;
-
 namespace MailProxy.Moves.OldCopies;
 
 /// <summary>Runs <c>user merge</c> and <c>set-aside restore</c>, which add what the live mailbox lacks. Each returns the exit code.</summary>

@@ -1,5 +1,3 @@
-using MailProxy.Routing;
-
 namespace MailProxy.Moves.Room;
 
 /// <summary>Keeps the last measurement of each store that is no reference store in <c>mailproxy/room/STORE</c>, so that proxies can show it.</summary>

@@ -1,5 +1,3 @@
-using MailProxy.Moves.OldCopies;
-
 namespace MailProxy.Moves.Stores;
 
 /// <summary>Reaches the stores that are no reference stores. Each member throws <see cref="MoveException"/> if a store refuses or does not answer.</summary>

@@ -1,5 +1,3 @@
-using MailProxy.Routing;
-
 namespace MailProxy.Moves.Stores;
 
 /// <summary>A folder that belongs to no user, so that no move copies it.</summary>

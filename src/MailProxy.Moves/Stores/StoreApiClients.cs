@@ -1,7 +1,6 @@
 using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
-using MailProxy.Moves.OldCopies;
 
 namespace MailProxy.Moves.Stores;
 

@@ -1,5 +1,3 @@
-using MailProxy.Moves.OldCopies;
-
 namespace MailProxy.Moves.Stores;
 
 /// <summary>Moves mail between two of MailProxy's own stores (reference stores), through their HTTPS API.</summary>

@@ -1,7 +1,7 @@
 using MailProxy.Dev;
-using MailProxy.ForeignStores;
-using MailProxy.ForeignStores.Clients;
 using MailProxy.Moves.Copying;
+using MailProxy.Moves.ForeignStores;
+using MailProxy.Moves.ForeignStores.Clients;
 using MailProxy.Store.Sieve;
 
 namespace MailProxy.Configuration;

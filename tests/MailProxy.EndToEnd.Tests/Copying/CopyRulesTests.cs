@@ -1,7 +1,7 @@
 using System.Text;
 using MailProxy.Moves;
 using MailProxy.Moves.Copying;
-using MailProxy.ForeignStores.Clients;
+using MailProxy.Moves.ForeignStores.Clients;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Copying;

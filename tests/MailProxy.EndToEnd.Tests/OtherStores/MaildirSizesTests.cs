@@ -1,6 +1,6 @@
 using System.Text;
-using MailProxy.ForeignStores.Clients;
 using MailProxy.MoveApi;
+using MailProxy.Moves.ForeignStores.Clients;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.OtherStores;

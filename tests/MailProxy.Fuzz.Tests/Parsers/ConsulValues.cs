@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
-using MailProxy.ForeignStores.Copies;
 using MailProxy.Moves;
+using MailProxy.Moves.ForeignStores.Copies;
 using MailProxy.Moves.Jobs;
 using MailProxy.Moves.Ledger;
 using MailProxy.Moves.Locating;

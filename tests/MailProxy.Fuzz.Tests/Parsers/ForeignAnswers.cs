@@ -1,5 +1,5 @@
-using MailProxy.ForeignStores.Clients;
 using MailProxy.Moves;
+using MailProxy.Moves.ForeignStores.Clients;
 using static MailProxy.Fuzz.Tests.Parsers.Properties;
 
 namespace MailProxy.Fuzz.Tests.Parsers;
@@ -15,8 +15,8 @@ internal static class ForeignAnswers
     private const string Date = "INTERNALDATE \"02-Jan-2026 03:04:05 +0000\"";
 
     public static ParserTarget Target() => new(
-        ["ForeignStores", "Protocols.Imap", "Protocols.Sieve"],
-        ["ForeignStores/Clients/Imap*", "ForeignStores/Clients/Doveadm", "ForeignStores/Clients/MaildirSizes"],
+        ["Moves.ForeignStores", "Protocols.Imap", "Protocols.Sieve"],
+        ["Moves/ForeignStores/Clients/Imap*", "Moves/ForeignStores/Clients/Doveadm", "Moves/ForeignStores/Clients/MaildirSizes"],
         [
             new("IMAP's data", Data, "(UID 7 FLAGS (\\Seen) BODY[] {2}\r\nab X \"a\\\"b\" NIL ((a)(b)) ~{1}\r\nc)"),
             new("IMAP before a copy", (octets, random) => Ask(octets, random, ReadFoldersAsync),

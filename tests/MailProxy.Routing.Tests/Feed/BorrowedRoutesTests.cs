@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using MailProxy.Routing.Consul.Client;
 using MailProxy.Routing.Consul.Watch;
-using MailProxy.Routing.Tests.Moves;
+using MailProxy.Routing.Tests.Membership;
 using MailProxy.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

@@ -1,7 +1,7 @@
 using MailProxy.Routing.Consul.Client;
 using MailProxy.Routing.Consul.Watch;
 using MailProxy.Routing.Rules;
-using MailProxy.Routing.Tests.Moves;
+using MailProxy.Routing.Tests.Membership;
 using MailProxy.Testing;
 using Xunit;
 

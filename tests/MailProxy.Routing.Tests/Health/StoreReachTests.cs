@@ -3,7 +3,7 @@ using MailProxy.Routing.Catalog;
 using MailProxy.Routing.Consul;
 using MailProxy.Routing.Consul.Membership;
 using MailProxy.Routing.Health;
-using MailProxy.Routing.Tests.Moves;
+using MailProxy.Routing.Tests.Membership;
 using MailProxy.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

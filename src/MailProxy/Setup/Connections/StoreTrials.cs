@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using MailProxy.ForeignStores;
-using MailProxy.ForeignStores.Clients;
-using MailProxy.ForeignStores.Targets;
+using MailProxy.Moves.ForeignStores;
+using MailProxy.Moves.ForeignStores.Clients;
+using MailProxy.Moves.ForeignStores.Targets;
 using MailProxy.Moves.Stores;
 using MailProxy.Routing.Health;
 using MailProxy.Transport.Portable;

@@ -113,7 +113,7 @@ public sealed class RegularCatchUpTests : IAsyncLifetime
     public async Task A_report_about_the_serving_server_excuses_the_failures_if_its_proxy_runs(bool isRunning)
     {
         await using var other = new RoutingService(_cluster.Cluster.Options, _cluster.Cluster.Log, TimeProvider.System);
-        other.TakePart(new MoveParticipation("proxy-3", "1"), new Moves.ScriptedPresence());
+        other.TakePart(new MoveParticipation("proxy-3", "1"), new Membership.ScriptedPresence());
         other.Start();
         await other.ReadyAsync(None);
         await _cluster.Cluster.PutAsync(Keys.Silence(Store, "mail-1", isRunning ? "proxy-3" : "proxy-4"), """{"why":"no answer"}""");

@@ -4,7 +4,7 @@ using MailProxy.Routing.Consul.Membership;
 using MailProxy.Routing.Consul.Snapshot;
 using MailProxy.Routing.Failover.Coordination;
 using MailProxy.Routing.Failover.Places;
-using MailProxy.Routing.Tests.Moves;
+using MailProxy.Routing.Tests.Membership;
 using MailProxy.Testing;
 
 namespace MailProxy.Routing.Tests.Failover.Coordination;

@@ -1,8 +1,0 @@
-namespace MailProxy.ForeignStores.Deleting;
-
-internal enum Removal
-{
-    Done,
-    HasNewMail,
-    Refused,
-}

@@ -1,0 +1,4 @@
+namespace MailProxy.Moves.ForeignStores.Clients;
+
+/// <summary>A message with its content.</summary>
+internal sealed record FetchedMail(Mail Mail, byte[] Content, DateTimeOffset Date);

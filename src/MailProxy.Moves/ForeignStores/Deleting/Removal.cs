@@ -1,0 +1,8 @@
+namespace MailProxy.Moves.ForeignStores.Deleting;
+
+internal enum Removal
+{
+    Done,
+    HasNewMail,
+    Refused,
+}

@@ -1,0 +1,38 @@
+using MailProxy.Operations.OldCopies;
+using static MailProxy.Moves.Tests.MoveRig;
+
+namespace MailProxy.Moves.Tests;
+
+/// <summary>Alice has moved away from a Dovecot with a standby, and moves back.</summary>
+public sealed class StandbyCheckTests
+{
+    private const string Remedy = "docs/standby.md#moving-a-user-back";
+
+    [Theory]
+    [InlineData("nothing", false)]
+    [InlineData("purge", true)]
+    [InlineData("late mail", true)]
+    public async Task The_move_refuses_if_the_mirror_would_bring_back_what_the_copy_has_deleted(string change, bool isRefused)
+    {
+        await using var rig = await StartAsync(Kind.Maildir, Kind.Mdbox);
+        await rig.DoAsync(Move);
+        rig.New.Deliver(Alice, "c");
+        if (change == "purge")
+        {
+            await rig.DoAsync(new PurgeUserRequest { User = Alice });
+        }
+        else if (change == "late mail")
+        {
+            rig.Old.Deliver(Alice, "late");
+            await rig.DoAsync(new MergeUserRequest { User = Alice, From = "old" });
+        }
+
+        rig.Old.Meta["spread"] = "standby";
+        await rig.RegisterAsync(rig.Old);
+
+        var (exit, output) = await rig.RunAsync(Move with { Store = "old", DryRun = true }, TestContext.Current.CancellationToken);
+
+        Assert.True(exit == (isRefused ? 1 : 0), output);
+        Assert.Equal(isRefused, output.Contains(Remedy, StringComparison.Ordinal));
+    }
+}
