@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
+using MailProxy.Routing.Catalog;
 
 namespace MailProxy.MoveApi;
 
@@ -296,7 +297,15 @@ public sealed record FenceRequest(string Move, string Hold, FenceTarget To, bool
 /// <param name="ImapPort">The store's IMAP port, or null. Without a port, IMAP clients get a temporary failure and no referral.</param>
 /// <param name="Pop3Port">The store's POP3 port, or null.</param>
 /// <param name="LmtpPort">The store's LMTP port, or null.</param>
-public sealed record FenceTarget(string Store, string Host, int? ImapPort, int? Pop3Port, int? LmtpPort);
+public sealed record FenceTarget(string Store, string Host, int? ImapPort, int? Pop3Port, int? LmtpPort)
+{
+    public static FenceTarget Of(StoreNode node)
+    {
+        int? Port(params StoreService[] services) => services.Where(node.Ports.ContainsKey).Select(service => (int?)node.Ports[service]).FirstOrDefault();
+        return new FenceTarget(
+            node.Id, node.Address, Port(StoreService.Imap, StoreService.Imaps), Port(StoreService.Pop3, StoreService.Pop3s), Port(StoreService.Lmtp));
+    }
+}
 
 /// <summary>The body of <c>POST /moves/users/{user}/activate</c>, which turns the copied mail into the user's mailboxes.</summary>
 /// <param name="Hold">The id of the hold, as sent in <see cref="FenceRequest"/>. That request must have succeeded at the source store first.</param>

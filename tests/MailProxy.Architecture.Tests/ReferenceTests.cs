@@ -10,7 +10,7 @@ public sealed class ReferenceTests
         ["MailProxy.Protocols"] = [],
         ["MailProxy.Transport"] = [],
         ["MailProxy.Runtime"] = [],
-        ["MailProxy.MoveApi"] = ["MailProxy.Runtime", "MailProxy.Protocols"],
+        ["MailProxy.MoveApi"] = ["MailProxy.Runtime", "MailProxy.Routing", "MailProxy.Protocols"],
         ["MailProxy.Logging"] = ["MailProxy.Runtime"],
         ["MailProxy.Directory"] = ["MailProxy.Runtime"],
         ["MailProxy.Routing"] = ["MailProxy.Runtime"],

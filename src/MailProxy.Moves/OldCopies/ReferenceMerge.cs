@@ -66,7 +66,7 @@ internal sealed class ReferenceMerge(MoveContext context, UserCopies copies, Tex
 
         // No store serves an old name. So its fence names the new one, and has no ports for a referral.
         var target = copies.OldName is null
-            ? StoreApiMover.FenceTargetOf(copies.Live)
+            ? FenceTarget.Of(copies.Live)
             : new FenceTarget(copies.User, copies.Live.Address, null, null, null);
 
         // The UIDs were not copied, so they cannot show what the user deletes from now on.

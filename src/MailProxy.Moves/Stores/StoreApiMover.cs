@@ -156,13 +156,13 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         }
 
         var target = await StateAsync(move.To, move, cancellationToken);
-        var request = new FenceRequest(move.Id, HoldOfCopy(target, move), FenceTargetOf(Node(move.To)), skipsDamaged || target.Staged!.HasGaps);
+        var request = new FenceRequest(move.Id, HoldOfCopy(target, move), FenceTarget.Of(Node(move.To)), skipsDamaged || target.Staged!.HasGaps);
         await AskAsync(move.From, client => client.FenceAsync(move.User, request, cancellationToken));
     }
 
     /// <param name="hold">The id of the old store's hold, during which the copy was found to be complete.</param>
     public Task FenceAsync(MoveRecord move, string hold, CancellationToken cancellationToken) =>
-        AskAsync(move.From, client => client.FenceAsync(move.User, new(move.Id, hold, FenceTargetOf(Node(move.To)), skipsDamaged), cancellationToken));
+        AskAsync(move.From, client => client.FenceAsync(move.User, new(move.Id, hold, FenceTarget.Of(Node(move.To)), skipsDamaged), cancellationToken));
 
     public async Task UnfenceAsync(MoveRecord move, CancellationToken cancellationToken)
     {
@@ -301,13 +301,6 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     }
 
     private Uri BaseOf(string store) => StoreApiClients.BaseOf(Node(store));
-
-    public static FenceTarget FenceTargetOf(StoreNode node)
-    {
-        int? Port(params StoreService[] services) => services.Where(node.Ports.ContainsKey).Select(service => (int?)node.Ports[service]).FirstOrDefault();
-        return new FenceTarget(
-            node.Id, node.Address, Port(StoreService.Imap, StoreService.Imaps), Port(StoreService.Pop3, StoreService.Pop3s), Port(StoreService.Lmtp));
-    }
 
     private StoreNode Node(string store) => nodeOf(store) ?? throw new MoveException($"Consul lists no store {store}");
 

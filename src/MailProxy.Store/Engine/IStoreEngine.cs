@@ -82,7 +82,7 @@ public readonly record struct FilterEnvelope(string Sender, IReadOnlyDictionary<
 public sealed record DeliveryId(byte[] Digest, string Attempt, FilterEnvelope Envelope = default);
 
 /// <summary>Thrown if the store cannot start. The exception's message tells the operator what to do.</summary>
-public class StoreUnusableException : Exception
+public class StoreUnusableException : Exception, IOperatorError
 {
     public StoreUnusableException()
         : this("The store cannot be used.")

@@ -48,7 +48,7 @@ internal static class CheckCommand
             return 0;
         }
 
-        var isStore = ConfigurationLoader.KindOf(file) == typeof(StoreConfig);
+        var isStore = ConfigurationLoader.IsOfStore(file);
         if (await CheckAsUserAsync(check.Words(), file, isStore, user, stop) is { } exitCode)
         {
             return exitCode;

@@ -91,10 +91,7 @@ internal sealed class ConfigArguments
     /// <summary>Returns the configuration of a node. The node reads the file again when the file changes.</summary>
     public ConfigSource<TConfig> Source<TConfig>(ParseResult parsed)
         where TConfig : class, INodeConfig, new() =>
-        new(File(parsed), () => ConfigurationLoader.Load<TConfig>(File(parsed), Overrides(parsed), Review)) { Overrides = Overrides(parsed) };
-
-    // Warns about users for whom the directory names a store that does not exist. Certificates are not checked here, because the node itself warns about them.
-    private static IEnumerable<string> Review(INodeConfig config) => config is ProxyConfig proxy ? HomeReview.Find(proxy) : [];
+        new(File(parsed), () => ConfigurationLoader.Load<TConfig>(File(parsed), Overrides(parsed), config => config.Review())) { Overrides = Overrides(parsed) };
 
     public IReadOnlyList<string> Overrides(ParseResult parsed) => parsed.GetValue(_set) ?? [];
 }

@@ -52,11 +52,7 @@ internal static class MailProxyCommand
             InitCommand.Create(),
             DevCommand.Create(),
             CreateProxy(),
-            NodeCommand.Create<StoreConfig>(
-                "store", "Run one reference store node, or work on its mail.", PairedStoreHost.StartAsync,
-                StoreBackupCommand.Create(), StoreRestoreCommand.Create(), StoreAdoptCommand.Create(), StoreArchiveCommand.Create(),
-                StoreConvertCommand.Create(), StoreImportCommand.Create(), StorePromoteCommand.Create(), StoreRepairCommand.CreateVerify(),
-                StoreRepairCommand.CreateRepair()),
+            StoreCommand.Create(),
             CheckCommand.Create(),
             SettingsCommand.Create(),
             ImportCommand.Create(),

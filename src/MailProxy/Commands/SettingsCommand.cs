@@ -18,7 +18,7 @@ internal static class SettingsCommand
 
     private static void Print(string file, IReadOnlyList<string> overrides)
     {
-        INodeConfig config = ConfigurationLoader.KindOf(file) == typeof(StoreConfig)
+        INodeConfig config = ConfigurationLoader.IsOfStore(file)
             ? ConfigurationLoader.LoadAsWritten<StoreConfig>(file, overrides)
             : ConfigurationLoader.LoadAsWritten<ProxyConfig>(file, overrides);
         Console.Out.WriteLine($"# {file}");

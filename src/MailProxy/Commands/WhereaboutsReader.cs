@@ -1,4 +1,4 @@
-using MailProxy.Moves.Stores;
+using MailProxy.MoveApi;
 using MailProxy.Routing.Rules;
 using MailProxy.Store.Http;
 
@@ -58,7 +58,7 @@ internal static class WhereaboutsReader
     {
         try
         {
-            return CredentialFiles.MoveClient(config);
+            return StoreClients.MoveClient(config);
         }
         catch (CertificateFileException error)
         {
@@ -69,7 +69,7 @@ internal static class WhereaboutsReader
 
     private static async Task<OtherStore> AskAsync(StoreNode node, HttpClient? http, ILogger logger, CancellationToken stop)
     {
-        var store = new OtherStore(StoreApiMover.FenceTargetOf(node), node.State != StoreState.Offline, null);
+        var store = new OtherStore(FenceTarget.Of(node), node.State != StoreState.Offline, null);
         if (http is null || !HasApi(node))
         {
             return store;

@@ -32,11 +32,7 @@ internal static class ConfigurationLoader
             throw new InvalidConfigurationException(file, origins.Place(errors));
         }
 
-        if (config is ProxyConfig proxy)
-        {
-            StateFiles.FillIn(proxy, file, namesRoutes: values[StateFiles.RoutesSetting] is not null);
-        }
-
+        config.FillIn(file, isSet: path => values[path] is not null);
         foreach (var warning in origins.Place(warnings.Concat(review?.Invoke(config) ?? [])))
         {
             config.Warnings.Add(warning);
@@ -64,16 +60,16 @@ internal static class ConfigurationLoader
     }
 
     /// <summary>True for the file of <c>mailproxy init cluster</c>.</summary>
-    public static bool IsClusterFile(ConfigFile read) => read.Has(nameof(Setup.Cluster.ClusterFile.Machines));
+    public static bool IsClusterFile(ConfigFile read) => read.Has("Machines");
 
-    /// <summary>Finds out from a file's sections whether it is the configuration of a proxy or of a store.</summary>
+    /// <summary>Finds out from a file's sections whether it is the configuration of a store, and not of a proxy.</summary>
     /// <exception cref="InvalidConfigurationException">The file cannot be read.</exception>
-    public static Type KindOf(string file)
+    public static bool IsOfStore(string file)
     {
         // Settings in the environment are ignored here, because they may belong to another node on the same machine.
         var read = ConfigFile.Read(file);
         RefuseOtherFile(file, read);
-        return read.Has(nameof(StoreConfig.Store)) ? typeof(StoreConfig) : typeof(ProxyConfig);
+        return read.Has("Store");
     }
 
     private static (T Config, SettingOrigins Origins, IConfiguration Values) Bind<T>(
@@ -107,7 +103,7 @@ internal static class ConfigurationLoader
                 file, ["this file describes a cluster, not one node. Name a node's configuration, such as /etc/mailproxy/proxy.json on a proxy."]);
         }
 
-        if (Array.Exists(OfUsers, read.Has) && !read.Has(nameof(ProxyConfig.Node)))
+        if (Array.Exists(OfUsers, read.Has) && !read.Has("Node"))
         {
             throw new InvalidConfigurationException(
                 file, ["this is a users' file, not a configuration. Name the configuration of the proxy that has this file in Directory:File:Path: both are checked then."]);

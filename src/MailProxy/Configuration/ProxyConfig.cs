@@ -126,6 +126,12 @@ public sealed class ProxyConfig : INodeConfig
         ? [$"{nameof(Homes)}: this account can send every user to another store, and this node serves users. Give it only to commands, and to an operations node."]
         : []).Concat(Stores.FindNotes(nameof(Stores))).Concat(HomeReview.FindNotes(this)).Concat(RightsReview.FindNotes(this));
 
+    internal long MostSessions => Math.Min(Limits.Connections, Listeners.Sum(listener => (long)listener.Connections));
+
+    void INodeConfig.FillIn(string file, Func<string, bool> isSet) => StateFiles.FillIn(this, file, isSet(StateFiles.RoutesSetting));
+
+    IEnumerable<string> INodeConfig.Review() => HomeReview.Find(this);
+
     public IEnumerable<string> Validate()
     {
         var errors = SettingRanges.Validate(this).ToList();

@@ -1,9 +1,6 @@
-using System.Net.Security;
-using MailProxy.Store.Moves;
-
 namespace MailProxy.Hosting;
 
-/// <summary>Reads the certificates and passwords that a node needs to connect to other servers.</summary>
+/// <summary>Reads the certificates and passwords that a proxy needs to connect to other servers.</summary>
 internal static class CredentialFiles
 {
     /// <exception cref="CertificateFileException">A certificate cannot be used.</exception>
@@ -37,25 +34,6 @@ internal static class CredentialFiles
         var accounts = options.Access.Where(one => one.MasterUser.Length > 0)
             .ToDictionary(one => one.Store, one => Account(one.MasterUser, one.MasterPasswordFile));
         return accounts.Count == 0 ? null : accounts;
-    }
-
-    /// <summary>
-    /// Creates the HTTP client with which a store copies a user's mail from another store. The client uses the certificates in the section Moves, or else those
-    /// of the listeners.
-    /// </summary>
-    /// <exception cref="CertificateFileException">A certificate cannot be used.</exception>
-    public static HttpClient MoveClient(StoreConfig config) => PullClients.Create(StoreClientTls(config), config.Moves.PullConnections);
-
-    /// <summary>Reads the certificate that a store presents to other stores, and the CAs that sign those stores' certificates.</summary>
-    public static SslClientAuthenticationOptions StoreClientTls(StoreConfig config)
-    {
-        var (certificate, key) = config.Moves.ClientCertificate.Length > 0
-            ? (config.Moves.ClientCertificate, config.Moves.ClientKey)
-            : (config.Tls.Certificate, config.Tls.Key ?? config.Tls.Certificate);
-        var authorities = config.Moves.Authorities.Length > 0 ? config.Moves.Authorities : config.Tls.ClientAuthorities;
-        return PullClients.ClientOptions(
-            string.IsNullOrEmpty(certificate) ? null : PemFiles.LoadWithKey(certificate, key!),
-            string.IsNullOrEmpty(authorities) ? null : PemFiles.LoadCertificates(authorities));
     }
 
     private static StoreTrust TrustOf(StoreAccessOptions store) => new(

@@ -24,9 +24,8 @@ internal static class OpenFiles
         : null;
 
     /// <summary>Logs a warning if the proxy cannot open enough files for the sessions that its configuration allows.</summary>
-    public static void CheckProxy(ProxyConfig config, ILogger logger)
+    public static void CheckProxy(long wanted, ILogger logger)
     {
-        var wanted = Math.Min(config.Limits.Connections, config.Listeners.Sum(listener => (long)listener.Connections));
         var sessions = DescriptorShortage.Connections / PerSession;
         if (sessions < wanted)
         {

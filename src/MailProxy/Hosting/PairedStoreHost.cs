@@ -39,7 +39,7 @@ internal sealed class PairedStoreHost : INode
 
     public static WaitingNode Waiting(StoreConfig config, ServerTls? tls, IPairBook book, ILogger logger) => new(
         config.Store, config.Pair.Role,
-        new(config.Node.ReachableAddress, config.Pair.Port, new StoreAccess(config.Access), tls, () => CredentialFiles.StoreClientTls(config)), book, logger,
+        new(config.Node.ReachableAddress, config.Pair.Port, new StoreAccess(config.Access), tls, () => StoreClients.StoreClientTls(config)), book, logger,
         TimeProvider.System);
 
     public Task PingAsync() => _host?.PingAsync() ?? Task.CompletedTask;

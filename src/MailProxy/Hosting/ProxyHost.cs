@@ -192,7 +192,7 @@ internal sealed class ProxyHost : INode
         if (ownsProcess)
         {
             // The limit of open files is for the whole process, so nodes that share a process don't check it.
-            OpenFiles.CheckProxy(_config, _core.Logger);
+            OpenFiles.CheckProxy(_config.MostSessions, _core.Logger);
         }
 
         _parts.Add(TelemetryExport.Start(_config.Telemetry, _config.Node.Name, _core.Logger, _core.Time));

@@ -11,7 +11,7 @@ internal sealed class ProxyState
     public ProxyState(NodeParts parts, ProxyCore core, AdminAccess? access, ConfigSource<ProxyConfig>? source)
     {
         _core = core;
-        var used = UsedCertificates.Of(core.Certificates.Server, core.Certificates.Stores.Identity, access);
+        var used = CertificatesOf(core.Certificates.Server, core.Certificates.Stores.Identity, access);
         Expiry = parts.Add(new CertificateWatch(used, core.Logger, core.Time));
         Listeners = new NodeListeners(core.Transport, core.Proxy, core.Logger, core.Time);
         Drain = new NodeDrain(core.Proxy.Sessions, Listeners, core.Time, core.Logger);
@@ -65,6 +65,16 @@ internal sealed class ProxyState
         .. shared is null ? Array.Empty<ReadinessCheck>() : [new ReadinessCheck(CheckNames.SharedCounts, () => null, () => shared.Notice)],
         new ReadinessCheck(
             CheckNames.Log, () => null, () => (_core.Loggers as LeveledLoggerFactory)?.Notice ?? _core.AccessLog?.Notice ?? _core.History?.Notice),
+    ];
+
+    private static IReadOnlyList<UsedCertificate> CertificatesOf(ServerTlsFiles? tls, StoreTlsIdentity identity, AdminAccess? access) =>
+    [
+        .. UsedCertificates.OfServer(tls),
+        new("Stores:Tls:ClientCertificate", CertificateUse.Client, () => identity.ClientCertificate is { } own ? [own] : []),
+        new("Stores:Tls:Authorities", CertificateUse.Authority, () => identity.Authorities ?? []),
+        new("Stores:Access:Authorities", CertificateUse.Authority, () => [.. identity.Own.Values.SelectMany(own => own.Authorities ?? [])]),
+        new("Admin:Certificate", CertificateUse.Server, () => access?.Server?.Current.Certificates ?? []),
+        new("Admin:ClientAuthorities", CertificateUse.Authority, () => access?.Server?.Current.ClientAuthorities ?? []) { Server = access?.Server },
     ];
 
     private string? ConfigurationNotice()

@@ -1,5 +1,3 @@
-using MailProxy.Store.Engine;
-
 namespace MailProxy.Hosting;
 
 internal static class StartFailure
@@ -10,7 +8,7 @@ internal static class StartFailure
         InvalidConfigurationException => exception.Message,
 
         // IOException includes ListenFailedException and others whose message tells the operator what to do.
-        StoreUnusableException or CertificateFileException or ConsulException or UnauthorizedAccessException or IOException =>
+        IOperatorError or CertificateFileException or ConsulException or UnauthorizedAccessException or IOException =>
             $"mailproxy: {exception.Message}",
         _ => null,
     };

@@ -84,10 +84,10 @@ internal sealed class StoreHost : INode
     /// <summary>Checks whether a store could start: reads all files that it needs, except the mail. Throws if a file cannot be used.</summary>
     public static void Try(StoreConfig config)
     {
-        using var tokens = StoreTokenFile.Verifier(config.Access, config.Node.Name, NullLogger.Instance, TimeProvider.System);
+        using var tokens = VerifierOf(config, NullLogger.Instance, TimeProvider.System);
         _ = new StoreAccess(config.Access, tokens);
         using var tls = config.UsesTls ? new ServerTlsFiles(config.Tls, NullLogger.Instance, TimeProvider.System) : null;
-        using var pulls = CredentialFiles.MoveClient(config);
+        using var pulls = StoreClients.MoveClient(config);
     }
 
     /// <summary>Waits until this store is registered in Consul, even if Consul does not answer for a long time.</summary>
@@ -153,14 +153,16 @@ internal sealed class StoreHost : INode
 
         _engine = _pair?.Engine ?? _parts.Add(await StoreEngine.OpenAsync(_config.Store, new MimeKitMessageAnalyzer(), _logger, _time, cancellationToken));
         await _identity.StartAsync(_engine, cancellationToken);
-        _tokens = _parts.Add(StoreTokenFile.Verifier(_config.Access, _config.Node.Name, _logger, _time));
+        _tokens = _parts.Add(VerifierOf(_config, _logger, _time));
         var access = new StoreAccess(_config.Access, _tokens);
         _moves = _parts.Add(new StoreMoves(
-            _engine, _config.Moves, _config.Node.Name, () => CredentialFiles.MoveClient(_reload?.Running ?? _config), _loggers.CreateLogger<StoreMoves>(),
+            _engine, _config.Moves, _config.Node.Name, () => StoreClients.MoveClient(_reload?.Running ?? _config), _loggers.CreateLogger<StoreMoves>(),
             _time));
         _moves.Start();
         _tls = _parts.Add(_config.UsesTls ? new ServerTlsFiles(_config.Tls, _logger, _time) : null);
-        _certificates = _parts.Add(new CertificateWatch(UsedCertificates.Of(_tls, _config), _logger, _time));
+        UsedCertificate[] used =
+            [.. UsedCertificates.OfServer(_tls), UsedCertificates.OfClientFile("Moves:ClientCertificate", _config.Moves.ClientCertificate)];
+        _certificates = _parts.Add(new CertificateWatch(used, _logger, _time));
         _reload = new StoreReload(_config, _source, _tls, _tokens, access, _loggers, _time, _logger);
         foreach (var listener in _config.Listeners)
         {
@@ -308,4 +310,8 @@ internal sealed class StoreHost : INode
             _ => StoreTlsMode.StartTls,
         };
     }
+
+    private static StoreTokenVerifier? VerifierOf(StoreConfig config, ILogger logger, TimeProvider time) => config.Access.TokenKeysFile.Length == 0
+        ? null
+        : new StoreTokenVerifier(config.Access.TokenKeysFile, config.Access.TokenIssuer, config.Node.Name, logger, time);
 }

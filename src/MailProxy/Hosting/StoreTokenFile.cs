@@ -2,16 +2,12 @@ using MailProxy.Http;
 
 namespace MailProxy.Hosting;
 
-/// <summary>Creates the signer and the verifier of the tokens with which proxies log in at stores.</summary>
+/// <summary>Creates the signer of the tokens with which proxies log in at stores.</summary>
 internal static class StoreTokenFile
 {
     /// <summary>Creates the signer of a proxy's tokens. Returns null if no key is configured.</summary>
     public static StoreTokenSigner? Signer(StoresOptions options, ILogger logger, TimeProvider time) =>
         string.IsNullOrEmpty(options.TokenKeyFile) ? null : new StoreTokenSigner(options.TokenKeyFile, options.TokenIssuer, logger, time);
-
-    /// <summary>Creates the verifier with which a store checks the proxies' tokens. Returns null if no keys are configured.</summary>
-    public static StoreTokenVerifier? Verifier(AccessOptions options, string storeId, ILogger logger, TimeProvider time) =>
-        options.TokenKeysFile.Length == 0 ? null : new StoreTokenVerifier(options.TokenKeysFile, options.TokenIssuer, storeId, logger, time);
 
     /// <summary>
     /// Returns a function that chooses the credentials with which the proxy forwards a user's HTTP request to a store. With the login method <c>token</c>, the

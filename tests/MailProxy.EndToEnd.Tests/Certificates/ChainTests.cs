@@ -99,7 +99,7 @@ public sealed class ChainTests : IAsyncLifetime
             ? new StoreConfig { Moves = { ClientCertificate = certificate, ClientKey = key } }
             : new StoreConfig { Tls = { Certificate = certificate, Key = key } };
         config.Moves.Authorities = _files.File("peer.crt");
-        using var client = CredentialFiles.MoveClient(config);
+        using var client = StoreClients.MoveClient(config);
         var asking = client.GetAsync(new Uri($"https://127.0.0.1:{Port}/"), TestContext.Current.CancellationToken);
         Assert.Equal(Chain, await ReceivedAsync());
         _server.Stop();

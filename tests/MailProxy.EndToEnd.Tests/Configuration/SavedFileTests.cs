@@ -124,7 +124,7 @@ public sealed class SavedFileTests : IDisposable
     {
         var folder = _folder.File("authority");
         Assert.Contains(
-            "this is a folder; name the file in it", Assert.Throws<InvalidConfigurationException>(() => ConfigurationLoader.KindOf(folder)).Message,
+            "this is a folder; name the file in it", Assert.Throws<InvalidConfigurationException>(() => ConfigurationLoader.IsOfStore(folder)).Message,
             StringComparison.Ordinal);
     }
 

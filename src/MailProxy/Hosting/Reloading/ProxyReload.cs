@@ -111,7 +111,7 @@ internal sealed class ProxyReload(
 
         if (IsIn("Limits", changed) || IsIn("Listeners", changed))
         {
-            OpenFiles.CheckProxy(next, parts.Logger);
+            OpenFiles.CheckProxy(next.MostSessions, parts.Logger);
         }
 
         if (parts.Loggers is LeveledLoggerFactory leveled)

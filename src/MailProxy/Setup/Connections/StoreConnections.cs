@@ -51,7 +51,7 @@ internal sealed class StoreConnections(StoreConfig config, TrialReport report)
     private async Task TryOtherStoresAsync()
     {
         using var admin = new ClusterAdmin(config.Consul, TimeProvider.System);
-        using var http = CredentialFiles.MoveClient(config);
+        using var http = StoreClients.MoveClient(config);
         var others = (await admin.StoresAsync(report.Stop))
             .Where(store => store.Id != config.Node.Name && store.Operator != StoreState.Offline)
             .Select(store => store.Node).OfType<StoreNode>().Where(store => StoreKinds.Of(store) == Moves.Stores.StoreKind.Reference);
