@@ -1,4 +1,3 @@
-using MailProxy.Http.Admin;
 using MailProxy.Http.Health;
 using MailProxy.Http.Hosting;
 using MailProxy.Http.Metrics;

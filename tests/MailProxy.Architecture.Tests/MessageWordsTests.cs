@@ -17,8 +17,8 @@ public sealed partial class MessageWordsTests
         ["src/MailProxy.Proxy/Replies/ReplyRow.cs"] = "mail stores, by the rows of ReplyTable",
         ["src/MailProxy.Directory/Providers/Ldap/BindJudge.cs"] = "LDAP servers",
         ["src/MailProxy.Directory/TypedName.cs"] = "directories and stores, which may repeat a name that must stay out of the log",
-        ["src/MailProxy.Directory/Import/DirectorReader.cs"] = "doveadm's table of directors",
-        ["src/MailProxy.Directory/Import/DoveconfSettings.cs"] = "doveconf",
+        ["src/MailProxy.Operations/Import/DirectorReader.cs"] = "doveadm's table of directors",
+        ["src/MailProxy.Operations/Import/DoveconfSettings.cs"] = "doveconf",
         ["src/MailProxy.Transport/Tls/ConnectionTls.cs"] = "SslStream",
         ["src/MailProxy.Transport/Tls/SslStreamReason.cs"] = "SslStream",
     };

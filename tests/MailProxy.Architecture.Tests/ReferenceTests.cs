@@ -21,14 +21,16 @@ public sealed class ReferenceTests
         ["MailProxy.Certificates"] = ["MailProxy.Runtime", "MailProxy.Http"],
         ["MailProxy.Proxy"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
         ["MailProxy.Http"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
-        ["MailProxy.Operations"] = ["MailProxy.Runtime", "MailProxy.Http", "MailProxy.Moves", "MailProxy.Proxy"],
+        ["MailProxy.Operations"] = ["MailProxy.Runtime", "MailProxy.Http", "MailProxy.Certificates", "MailProxy.Nodes", "MailProxy.Moves", "MailProxy.Proxy"],
         ["MailProxy.WebConsole"] = ["MailProxy.Http", "MailProxy.Operations"],
         ["MailProxy.Store"] = ["MailProxy.Runtime", "MailProxy.MoveApi", "MailProxy.Protocols", "MailProxy.Transport"],
+        ["MailProxy.Nodes"] = ["MailProxy.Runtime", "MailProxy.Logging", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
+        ["MailProxy.Store.Hosting"] = ["MailProxy.Store", "MailProxy.Nodes", "MailProxy.Http"],
         ["MailProxy"] =
         [
             "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing", "MailProxy.Proxy", "MailProxy.Http",
-            "MailProxy.WebConsole", "MailProxy.Store", "MailProxy.Moves", "MailProxy.Operations", "MailProxy.Dev", "MailProxy.Runtime", "MailProxy.Logging",
-            "MailProxy.Certificates",
+            "MailProxy.WebConsole", "MailProxy.Store.Hosting", "MailProxy.Moves", "MailProxy.Operations", "MailProxy.Dev", "MailProxy.Runtime",
+            "MailProxy.Logging", "MailProxy.Certificates", "MailProxy.Nodes",
         ],
     };
 
@@ -47,8 +49,9 @@ public sealed class ReferenceTests
         ["MailProxy.WebConsole"] = ["MudBlazor"],
         ["MailProxy.Certificates"] = ["BouncyCastle.Cryptography"],
         ["MailProxy.Store"] = ["AWSSDK.S3", "RocksDB", "Npgsql", "K4os.Compression.LZ4", "MimeKit", "Microsoft.IdentityModel.JsonWebTokens"],
-        ["MailProxy"] = ["System.CommandLine", "Microsoft.IdentityModel.JsonWebTokens", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
-            "Microsoft.AspNetCore.OpenApi", "Microsoft.Extensions.Hosting.Systemd", "Spectre.Console"],
+        ["MailProxy.Nodes"] = ["System.CommandLine", "Microsoft.Extensions.Hosting.Systemd"],
+        ["MailProxy"] = ["Microsoft.IdentityModel.JsonWebTokens", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
+            "Microsoft.AspNetCore.OpenApi", "Spectre.Console"],
     };
 
     [Fact]

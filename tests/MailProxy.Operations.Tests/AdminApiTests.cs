@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using MailProxy.Operations.SingleProxy;
+using MailProxy.Operations.Admin.SingleProxy;
 using Microsoft.Extensions.Logging;
 
 namespace MailProxy.Operations.Tests;

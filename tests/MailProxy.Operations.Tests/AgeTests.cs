@@ -1,5 +1,3 @@
-using Xunit;
-
 namespace MailProxy.Operations.Tests;
 
 public sealed class AgeTests

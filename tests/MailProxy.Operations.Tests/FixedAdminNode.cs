@@ -1,7 +1,10 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using MailProxy.Operations.SingleProxy;
+using MailProxy.Certificates;
+using MailProxy.Http;
+using MailProxy.Nodes.Reloading;
+using MailProxy.Operations.Admin.SingleProxy;
 
 namespace MailProxy.Operations.Tests;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
+using MailProxy.Operations.Admin.SingleProxy;
 using MailProxy.Operations.Audit;
 using MailProxy.Operations.Cluster;
 using MailProxy.Operations.Mail;
-using MailProxy.Operations.SingleProxy;
 using MailProxy.Proxy.History;
 using MailProxy.Routing.Consul.Membership;
 

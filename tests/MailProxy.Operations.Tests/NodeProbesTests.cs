@@ -61,12 +61,12 @@ public sealed class NodeProbesTests
         proxy.Users.Answer = directory.Task;
         await using var watch = new NodeWatch(proxy.Node);
 
-        var first = watch.LookAsync(SingleProxy.ProxyRequests.Problems.NodeWait, CancellationToken.None);
+        var first = watch.LookAsync(Admin.SingleProxy.ProxyRequests.Problems.NodeWait, CancellationToken.None);
         await Eventually.TrueAsync(() => !proxy.Probed.IsEmpty);
         proxy.Pass(3.5);
         Assert.True(await first is { IsLooking: true, Findings: [] });
 
-        var second = watch.LookAsync(SingleProxy.ProxyRequests.Problems.NodeWait, CancellationToken.None);
+        var second = watch.LookAsync(Admin.SingleProxy.ProxyRequests.Problems.NodeWait, CancellationToken.None);
         proxy.Pass(1.5);
         directory.SetResult(new(AuthenticationOutcome.TemporarilyUnavailable, Detail: "its own timeout"));
         Assert.Equal(
@@ -84,7 +84,7 @@ public sealed class NodeProbesTests
 
         Assert.Empty(proxy.Probed);
         Assert.All(watch.Samples.Read(withDay: false).Samples, sample => Assert.Equal(0, sample.Time.Second % 10));
-        var finding = Assert.Single((await watch.LookAsync(SingleProxy.ProxyRequests.Problems.NodeWait, CancellationToken.None)).Findings);
+        var finding = Assert.Single((await watch.LookAsync(Admin.SingleProxy.ProxyRequests.Problems.NodeWait, CancellationToken.None)).Findings);
         Assert.True(finding.Since < proxy.Time.GetUtcNow());
     }
 }

@@ -1,10 +1,7 @@
 using MailProxy.Directory;
 using MailProxy.Directory.Providers.AuthHttp;
 using MailProxy.Operations.Pins;
-using MailProxy.Testing;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using Xunit;
 
 namespace MailProxy.Operations.Tests;
 

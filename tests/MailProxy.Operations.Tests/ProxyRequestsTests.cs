@@ -1,5 +1,5 @@
 using System.Net;
-using MailProxy.Operations.SingleProxy;
+using MailProxy.Operations.Admin.SingleProxy;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using MailProxy.Http.Health;
 using MailProxy.Proxy;
+using MailProxy.Proxy.Login.AtStore;
 using MailProxy.Proxy.Login.Connect;
-using MailProxy.Proxy.Login.StoreLogin;
 using MailProxy.Proxy.Milter;
 using MailProxy.Routing.Health;
 using MailProxy.Transport.Memory;

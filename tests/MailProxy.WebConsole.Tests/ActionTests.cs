@@ -1,5 +1,5 @@
-using MailProxy.Http.Admin;
 using MailProxy.Operations;
+using MailProxy.Operations.Admin;
 using MailProxy.Operations.Locks;
 using MailProxy.Operations.Moving;
 using MailProxy.Operations.Users;

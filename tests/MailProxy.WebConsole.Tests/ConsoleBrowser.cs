@@ -1,6 +1,6 @@
 using System.Net;
 using System.Security.Claims;
-using MailProxy.Http.Admin;
+using MailProxy.Operations.Admin;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;

@@ -1,4 +1,4 @@
-using MailProxy.Http.Admin;
+using MailProxy.Operations.Admin;
 using MailProxy.Operations.Jobs;
 using MailProxy.Operations.Locks;
 using MailProxy.Operations.Moving;

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Security.Claims;
 using System.Text.Json;
-using MailProxy.Http.Admin;
 using MailProxy.Moves;
 using MailProxy.Operations;
+using MailProxy.Operations.Admin;
 using MailProxy.Operations.Audit;
 using MailProxy.Operations.Jobs;
 using MailProxy.Operations.Locks;

@@ -1,5 +1,5 @@
 using System.Net;
-using MailProxy.Http.Admin;
+using MailProxy.Operations.Admin;
 using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Playwright;

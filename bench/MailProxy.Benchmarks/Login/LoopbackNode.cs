@@ -2,15 +2,16 @@ using System.Net;
 using MailProxy.Directory.Providers.Static;
 using MailProxy.Proxy;
 using MailProxy.Proxy.Accept;
+using MailProxy.Proxy.Login.AtStore;
 using MailProxy.Proxy.Login.Authenticate;
 using MailProxy.Proxy.Login.Connect;
-using MailProxy.Proxy.Login.StoreLogin;
 using MailProxy.Proxy.Relay;
 using MailProxy.Proxy.Sessions;
 using MailProxy.Routing;
 using MailProxy.Routing.Catalog;
 using MailProxy.Transport;
 using MailProxy.Transport.Serving;
+using MailProxy.Transport.Tls;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Benchmarks.Login;

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using MailProxy.Certificates.Acme;
 using MailProxy.Certificates.Acme.Customers;
 using MailProxy.Configuration;
-using MailProxy.Configuration.Reading;
+using MailProxy.Nodes.Configuration;
 
 namespace MailProxy.Benchmarks.Scale;
 

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text;
 using MailProxy.Configuration;
-using MailProxy.Configuration.Reading;
 using MailProxy.Hosting;
-using MailProxy.Hosting.Reloading;
 using MailProxy.Logging;
+using MailProxy.Nodes.Configuration;
+using MailProxy.Nodes.Reloading;
 using Microsoft.AspNetCore.Connections;
 
 namespace MailProxy.Benchmarks.Sessions;

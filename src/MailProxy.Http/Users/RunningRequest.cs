@@ -1,4 +1,3 @@
-using MailProxy.Http.Admin;
 using MailProxy.Routing.Rules;
 using Microsoft.AspNetCore.Http.Features;
 

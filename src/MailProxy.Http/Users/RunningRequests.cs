@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using MailProxy.Http.Admin;
 using MailProxy.Routing.Rules;
 
 namespace MailProxy.Http.Users;

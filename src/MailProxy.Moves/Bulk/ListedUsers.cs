@@ -1,4 +1,4 @@
-using MailProxy.Directory.Import;
+using MailProxy.Directory.Lists;
 
 namespace MailProxy.Moves.Bulk;
 

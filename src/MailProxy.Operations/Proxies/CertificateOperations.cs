@@ -1,3 +1,5 @@
+using MailProxy.Certificates;
+
 namespace MailProxy.Operations.Proxies;
 
 /// <summary><c>mailproxy certificates</c> and <c>certificates renew</c>.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using MailProxy.Certificates;
 
 namespace MailProxy.Operations.Proxies;
 

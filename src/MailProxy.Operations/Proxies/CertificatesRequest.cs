@@ -1,3 +1,5 @@
+using MailProxy.Certificates;
+
 namespace MailProxy.Operations.Proxies;
 
 public sealed record CertificatesRequest : Request<CertificatesAnswer>;

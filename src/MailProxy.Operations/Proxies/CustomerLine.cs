@@ -1,3 +1,5 @@
+using MailProxy.Certificates;
+
 namespace MailProxy.Operations.Proxies;
 
 /// <summary>One customer's host name, as all proxies see it.</summary>

@@ -1,3 +1,5 @@
+using MailProxy.Nodes.Reloading;
+
 namespace MailProxy.Operations.Proxies;
 
 public sealed record ReloadedProxy(string Name, AdminReload Value) : Answer<AdminReload>(Value)

@@ -1,3 +1,5 @@
+using MailProxy.Http;
+
 namespace MailProxy.Operations.Sessions;
 
 public sealed record SessionsRequest : Request<SessionsAnswer>

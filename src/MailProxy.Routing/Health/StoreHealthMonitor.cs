@@ -433,3 +433,7 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
         public bool IsProbed { get; set; }
     }
 }
+
+/// <summary>A store's address that is down for this proxy.</summary>
+/// <param name="Service">The service, e.g. <c>imap</c> or <c>lmtp</c>.</param>
+public sealed record DownAddress(string Store, string Service, string Address, DateTimeOffset Since, string Reason);

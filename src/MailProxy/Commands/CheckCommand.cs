@@ -1,6 +1,7 @@
 using MailProxy.Setup;
 using MailProxy.Setup.Cluster;
 using MailProxy.Setup.Connections;
+using MailProxy.Store.Hosting;
 
 namespace MailProxy.Commands;
 

@@ -1,4 +1,5 @@
 using System.CommandLine.Help;
+using MailProxy.Store.Hosting.Commands;
 
 namespace MailProxy.Commands;
 

@@ -1,3 +1,5 @@
+using MailProxy.Store.Hosting;
+
 namespace MailProxy.Configuration;
 
 /// <summary>

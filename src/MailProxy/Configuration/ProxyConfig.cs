@@ -1,6 +1,7 @@
 using MailProxy.Certificates.Acme;
 using MailProxy.Directory.Homes;
 using MailProxy.Http;
+using MailProxy.Nodes.Reloading;
 using MailProxy.Proxy.History;
 using MailProxy.Proxy.Milter;
 using MailProxy.Proxy.Sessions;

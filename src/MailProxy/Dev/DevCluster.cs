@@ -1,6 +1,7 @@
 using MailProxy.Dev.Agent;
 using MailProxy.Dev.Demo;
 using MailProxy.Http.Hosting;
+using MailProxy.Store.Hosting;
 
 namespace MailProxy.Dev;
 

@@ -1,4 +1,6 @@
 using MailProxy.Proxy.Login.Authenticate;
+using MailProxy.Store.Access;
+using MailProxy.Store.Hosting;
 
 namespace MailProxy.Dev;
 

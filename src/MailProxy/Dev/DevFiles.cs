@@ -99,7 +99,7 @@ internal sealed class DevFiles
         }
 
         using var file = new StreamWriter(path, options);
-        file.WriteLine(Http.Admin.AdminToken.Generate());
+        file.WriteLine(Operations.Admin.AdminToken.Generate());
     }
 
     // The system's own message, such as "Could not find file '/proc/x'", is replaced by one that says what to do.

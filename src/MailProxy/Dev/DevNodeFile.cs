@@ -1,3 +1,5 @@
+using MailProxy.Store.Hosting;
+
 namespace MailProxy.Dev;
 
 /// <summary>Writes the configuration files of the cluster's nodes. Each start writes them again, because ports may have changed.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MailProxy.Store.Hosting;
 
 namespace MailProxy.Dev;
 

@@ -1,3 +1,5 @@
+using MailProxy.Store.Access;
+
 namespace MailProxy.Hosting;
 
 /// <summary>Reads the certificates and passwords that a proxy needs to connect to other servers.</summary>

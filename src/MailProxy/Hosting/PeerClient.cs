@@ -1,4 +1,4 @@
-using MailProxy.Operations.SingleProxy;
+using MailProxy.Operations.Admin.SingleProxy;
 
 namespace MailProxy.Hosting;
 

@@ -1,9 +1,9 @@
-using MailProxy.Hosting.Api;
 using MailProxy.Hosting.Draining;
 using MailProxy.Hosting.Systemd;
 using MailProxy.Http;
+using MailProxy.Nodes.Reloading;
+using MailProxy.Operations.Admin.SingleProxy;
 using MailProxy.Operations.Audit;
-using MailProxy.Operations.SingleProxy;
 using MailProxy.Proxy.Accounts;
 using MailProxy.Proxy.Sessions;
 using MailProxy.Routing.Consul.Registration;

@@ -1,5 +1,6 @@
 using MailProxy.Hosting.Draining;
 using MailProxy.Http.Health;
+using MailProxy.Nodes.Reloading;
 
 namespace MailProxy.Hosting;
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using MailProxy.Store.Access.Tokens;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 

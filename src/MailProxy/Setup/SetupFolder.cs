@@ -1,4 +1,5 @@
 using MailProxy.Directory.Editing;
+using MailProxy.Store.Hosting;
 
 namespace MailProxy.Setup;
 

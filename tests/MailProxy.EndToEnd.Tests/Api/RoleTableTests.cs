@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.Hosting.Api;
-using MailProxy.Http.Admin;
+using MailProxy.Hosting.Admin;
 using MailProxy.Operations;
+using MailProxy.Operations.Admin;
 using MailProxy.Testing;
 using Xunit;
 

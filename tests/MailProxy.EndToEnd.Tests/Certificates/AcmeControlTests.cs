@@ -7,6 +7,7 @@ using System.Text.Json.Nodes;
 using MailProxy.Certificates.Acme;
 using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Nodes.Configuration;
 using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;

@@ -2,9 +2,8 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
-using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.Hosting;
+using MailProxy.Store.Hosting;
 using MailProxy.Testing;
 using Xunit;
 

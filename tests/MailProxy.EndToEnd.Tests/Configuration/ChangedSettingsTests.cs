@@ -1,5 +1,7 @@
 using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Nodes.Configuration;
+using MailProxy.Store.Hosting;
 using MailProxy.Testing;
 using Xunit;
 

@@ -1,9 +1,11 @@
 using System.Text.Json.Nodes;
 using MailProxy.Configuration;
-using MailProxy.Configuration.Reading;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Hosting;
-using MailProxy.Hosting.Reloading;
+using MailProxy.Nodes.Configuration;
+using MailProxy.Nodes.Configuration.Reading;
+using MailProxy.Nodes.Reloading;
+using MailProxy.Store.Hosting;
 using MailProxy.Testing;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using MailProxy.Configuration.Reading;
+using MailProxy.Nodes.Configuration.Reading;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Configuration;

@@ -1,4 +1,4 @@
-using MailProxy.Configuration;
+using MailProxy.Nodes.Configuration;
 using MailProxy.Routing.Consul;
 using Xunit;
 

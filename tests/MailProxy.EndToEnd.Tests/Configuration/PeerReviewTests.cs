@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Configuration;
+using MailProxy.Store.Hosting;
 using MailProxy.Testing;
 using Xunit;
 
@@ -19,7 +20,7 @@ public sealed class PeerReviewTests : IDisposable
     [InlineData(true, true, "store-1b", "Access:TrustedStores")]
     public void A_node_of_a_pair_must_accept_its_own_certificate(bool isForClients, bool hasAuthority, string trusted, string setting)
     {
-        var config = new StoreConfig { Listeners = [new() { Port = 993, Tls = Proxy.Accept.ListenerTlsMode.Implicit }] };
+        var config = new StoreConfig { Listeners = [new() { Port = 993, Tls = Transport.Tls.ListenerTlsMode.Implicit }] };
         config.Pair.Role = Store.Pairs.PairRole.First;
         config.Moves.ClientCertificate = Write("own.crt", isForClients ? _authority.Client("store-1a") : _authority.Server("store-1a"));
         config.Tls.ClientAuthorities = Write("ca.pem", (hasAuthority ? _authority : new()).Authorities[0]);

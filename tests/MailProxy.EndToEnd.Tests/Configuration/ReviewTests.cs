@@ -3,6 +3,8 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Nodes.Configuration;
+using MailProxy.Store.Hosting;
 using MailProxy.Testing;
 using Xunit;
 

@@ -2,6 +2,9 @@ using System.Text.RegularExpressions;
 using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Hosting;
+using MailProxy.Nodes;
+using MailProxy.Nodes.Configuration;
+using MailProxy.Store.Hosting;
 using MailProxy.Testing;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
 using MailProxy.Configuration;
-using MailProxy.Configuration.Reading;
+using MailProxy.Nodes.Configuration.Reading;
 using MailProxy.Routing;
 using MailProxy.Runtime;
 

@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Store.Hosting;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Configuration;

@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using MailProxy.Configuration;
-using MailProxy.Configuration.Reading;
+using MailProxy.Nodes.Configuration.Reading;
 using MailProxy.Runtime;
+using MailProxy.Store.Hosting;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Configuration;

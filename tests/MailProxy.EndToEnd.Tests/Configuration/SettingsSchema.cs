@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Reflection;
 using System.Text.Json.Nodes;
-using MailProxy.Configuration.Reading;
+using MailProxy.Nodes.Configuration.Reading;
 
 namespace MailProxy.EndToEnd.Tests.Configuration;
 

@@ -1,6 +1,7 @@
 using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Night;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Nodes.Configuration;
 using MailProxy.Testing;
 using Xunit;
 

@@ -1,5 +1,6 @@
 using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Nodes.Configuration;
 using MailProxy.Testing;
 using Xunit;
 

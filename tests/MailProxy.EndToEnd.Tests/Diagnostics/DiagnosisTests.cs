@@ -1,11 +1,11 @@
 using System.Text.Json;
-using MailProxy.Http.Admin;
 using MailProxy.Moves;
-using MailProxy.Operations;
+using MailProxy.Operations.Admin;
 using MailProxy.Operations.Cluster;
 using MailProxy.Operations.Diagnostics;
 using MailProxy.Proxy.Login.Route;
 using MailProxy.Routing.Rules;
+using MailProxy.Runtime;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Diagnostics;

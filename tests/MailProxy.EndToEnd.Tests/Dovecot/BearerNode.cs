@@ -12,6 +12,7 @@ using MailProxy.Routing.Catalog;
 using MailProxy.Testing;
 using MailProxy.Transport.Portable;
 using MailProxy.Transport.Serving;
+using MailProxy.Transport.Tls;
 using Microsoft.Extensions.Logging;
 
 namespace MailProxy.EndToEnd.Tests.Dovecot;

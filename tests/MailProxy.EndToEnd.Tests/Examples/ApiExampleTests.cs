@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MailProxy.Hosting.Api;
+using MailProxy.Hosting.Admin;
 using MailProxy.Moves;
 using MailProxy.Operations;
 using Xunit;

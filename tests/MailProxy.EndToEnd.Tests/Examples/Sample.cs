@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using MailProxy.Operations;
 using MailProxy.Proxy.Login.Route;
+using MailProxy.Runtime;
 
 namespace MailProxy.EndToEnd.Tests.Examples;
 

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Runtime.CompilerServices;
-using MailProxy.Http.Admin;
-using MailProxy.Operations.SingleProxy;
+using MailProxy.Certificates;
+using MailProxy.Nodes.Reloading;
+using MailProxy.Operations.Admin;
+using MailProxy.Operations.Admin.SingleProxy;
 
 namespace MailProxy.EndToEnd.Tests.Examples;
 

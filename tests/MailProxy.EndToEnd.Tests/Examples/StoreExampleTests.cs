@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
-using MailProxy.Commands;
 using MailProxy.Dev.Agent;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.MoveApi;
+using MailProxy.Nodes.Commands;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Transfer;
 using MailProxy.Store.Mime;

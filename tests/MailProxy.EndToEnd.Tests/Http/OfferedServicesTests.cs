@@ -2,6 +2,7 @@ using MailProxy.Hosting;
 using MailProxy.Http.Autoconfig;
 using MailProxy.Proxy;
 using MailProxy.Proxy.Accept;
+using MailProxy.Transport.Tls;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Http;

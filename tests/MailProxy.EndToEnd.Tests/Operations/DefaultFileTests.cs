@@ -1,5 +1,5 @@
-using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Nodes.Configuration;
 using MailProxy.Testing;
 using Xunit;
 

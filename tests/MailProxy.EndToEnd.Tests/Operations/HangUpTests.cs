@@ -4,7 +4,7 @@ using System.Text.Json;
 using MailKit.Net.Imap;
 using MailKit.Security;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.Hosting;
+using MailProxy.Nodes;
 using MailProxy.Testing;
 using Xunit;
 

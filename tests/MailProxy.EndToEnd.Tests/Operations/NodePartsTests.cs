@@ -1,4 +1,4 @@
-using MailProxy.Hosting;
+using MailProxy.Nodes;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;

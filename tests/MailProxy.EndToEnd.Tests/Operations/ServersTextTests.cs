@@ -1,4 +1,4 @@
-using MailProxy.Http.Admin;
+using MailProxy.Operations.Admin;
 using MailProxy.Operations.Cluster;
 using MailProxy.Operations.Stores;
 using MailProxy.Routing.Failover.Coordination;

@@ -1,9 +1,11 @@
 using MailProxy.Configuration;
-using MailProxy.Hosting.Reloading;
 using MailProxy.Logging;
+using MailProxy.Nodes.Configuration;
+using MailProxy.Nodes.Reloading;
 using MailProxy.Proxy;
 using MailProxy.Proxy.Accept;
 using MailProxy.Routing.Catalog;
+using MailProxy.Store.Hosting;
 using Serilog.Events;
 using Xunit;
 

@@ -1,5 +1,5 @@
-using MailProxy.Configuration;
-using MailProxy.Proxy.Accept;
+using MailProxy.Store.Hosting;
+using MailProxy.Transport.Tls;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;

@@ -1,13 +1,12 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using MailProxy.Configuration;
 using MailProxy.Dev.Agent;
-using MailProxy.Hosting;
 using MailProxy.Routing.Consul;
 using MailProxy.Routing.Consul.Client;
 using MailProxy.Routing.Consul.Registration;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Identity;
+using MailProxy.Store.Hosting;
 using MailProxy.Store.Mime;
 using MailProxy.Testing;
 using Microsoft.Extensions.Logging;
@@ -213,7 +212,7 @@ public sealed class StoreIdentityTests : IAsyncLifetime
     {
         Node = { Name = name, HostName = "localhost", Address = "127.0.0.1" },
         Store = { Data = _folder.File(folder) },
-        Listeners = [new() { Protocol = StoreProtocol.Imap, Address = "127.0.0.1", Port = 0, Tls = MailProxy.Proxy.Accept.ListenerTlsMode.None }],
+        Listeners = [new() { Protocol = StoreProtocol.Imap, Address = "127.0.0.1", Port = 0, Tls = MailProxy.Transport.Tls.ListenerTlsMode.None }],
         Access = { AllowClearText = true },
         Consul = new ConsulOptions { Address = _agent.Address, Token = Token },
     };

@@ -1,5 +1,5 @@
-using MailProxy.Commands;
 using MailProxy.Routing.Rules;
+using MailProxy.Store.Hosting.Commands;
 using MailProxy.Store.Http;
 using Xunit;
 

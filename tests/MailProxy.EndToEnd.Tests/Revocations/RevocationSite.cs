@@ -1,7 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Configuration;
 using MailProxy.Hosting;
-using MailProxy.Hosting.Reloading;
+using MailProxy.Nodes.Configuration;
+using MailProxy.Nodes.Reloading;
 using MailProxy.Testing;
 using MailProxy.Testing.OAuth;
 using Microsoft.Data.Sqlite;

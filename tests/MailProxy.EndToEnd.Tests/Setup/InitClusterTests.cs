@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Installed;
+using MailProxy.Nodes.Configuration;
 using MailProxy.Setup.Cluster;
 using MailProxy.Testing;
 using Xunit;

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Text.Json;
 using MailProxy.Directory.Editing;
-using MailProxy.Directory.Import;
+using MailProxy.Directory.Lists;
 using MailProxy.Directory.Providers.File;
+using MailProxy.Operations.Import;
 using static MailProxy.Fuzz.Tests.Parsers.Properties;
 
 namespace MailProxy.Fuzz.Tests.Parsers;
@@ -30,8 +31,8 @@ internal static class UsersFiles
     private delegate ImportedFile Importer(ReadOnlySpan<byte> octets, ImportOptions options);
 
     public static ParserTarget Target() => new(
-        ["Directory.Providers.File", "Directory.Editing", "Directory.Import", "Directory.Passwords"],
-        ["Directory/Providers/File/*", "Directory/Import/*"],
+        ["Directory.Providers.File", "Directory.Editing", "Directory.Lists", "Operations.Import", "Directory.Passwords"],
+        ["Directory/Providers/File/*", "Directory/Lists/*", "Operations/Import/*"],
         [
             new("users' file", UsersFile,
                 Users, """{"domains":["example.org"],"users":[{"name":"a","password":"{PLAIN}x"}],"aliases":{"@example.org":["a"]}}"""),

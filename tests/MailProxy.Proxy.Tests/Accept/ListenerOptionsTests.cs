@@ -1,4 +1,5 @@
 using MailProxy.Proxy.Accept;
+using MailProxy.Transport.Tls;
 using Xunit;
 
 namespace MailProxy.Proxy.Tests.Accept;

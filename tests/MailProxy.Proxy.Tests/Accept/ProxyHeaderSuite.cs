@@ -6,6 +6,7 @@ using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Login.Authenticate;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Testing;
+using MailProxy.Transport.Tls;
 using Xunit;
 
 namespace MailProxy.Proxy.Tests.Accept;

@@ -1,5 +1,4 @@
 using System.Text;
-using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Failures;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Routing.Catalog;

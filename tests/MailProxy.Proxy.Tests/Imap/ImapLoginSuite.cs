@@ -1,9 +1,9 @@
 using System.Text;
-using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Login.Authenticate;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Routing.Catalog;
 using MailProxy.Testing;
+using MailProxy.Transport.Tls;
 using Microsoft.Extensions.Logging;
 using Xunit;
 

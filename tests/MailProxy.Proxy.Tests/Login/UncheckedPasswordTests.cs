@@ -1,5 +1,5 @@
 using MailProxy.Directory;
-using MailProxy.Proxy.Login.StoreLogin;
+using MailProxy.Proxy.Login.AtStore;
 using MailProxy.Proxy.Submission;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Testing;

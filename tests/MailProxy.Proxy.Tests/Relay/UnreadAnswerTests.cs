@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
-using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Testing;
 using MailProxy.Transport.Portable;
+using MailProxy.Transport.Tls;
 using Xunit;
 
 namespace MailProxy.Proxy.Tests.Relay;

@@ -1,6 +1,6 @@
 using System.Text;
 using MailProxy.Directory;
-using MailProxy.Proxy.Login.StoreLogin;
+using MailProxy.Proxy.Login.AtStore;
 
 namespace MailProxy.Proxy.Tests.Rig;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using MailProxy.Directory;
-using MailProxy.Proxy.Login.StoreLogin;
+using MailProxy.Proxy.Login.AtStore;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Routing.Catalog;
 using MailProxy.Testing;

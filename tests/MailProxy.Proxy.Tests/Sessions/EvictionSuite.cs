@@ -1,7 +1,7 @@
-using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Testing;
 using MailProxy.Transport.PreLogin;
+using MailProxy.Transport.Tls;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

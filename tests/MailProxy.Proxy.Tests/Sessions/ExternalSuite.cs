@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Login.Authenticate;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Testing;

@@ -1,7 +1,7 @@
 using System.Text;
-using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Testing;
+using MailProxy.Transport.Tls;
 using Xunit;
 
 namespace MailProxy.Proxy.Tests.Sessions;

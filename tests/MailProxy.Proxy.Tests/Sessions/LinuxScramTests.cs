@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Testing;
 using MailProxy.Transport.Connections;

@@ -1,8 +1,8 @@
-using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.SessionList;
 using MailProxy.Proxy.Sessions;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Testing;
+using MailProxy.Transport.Tls;
 using Xunit;
 
 namespace MailProxy.Proxy.Tests.Sessions;

@@ -1,9 +1,9 @@
 using System.Text;
 using MailProxy.Directory;
-using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Login.Authenticate;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Testing;
+using MailProxy.Transport.Tls;
 using Xunit;
 
 namespace MailProxy.Proxy.Tests.Sieve;

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using MailProxy.Proxy;
+using MailProxy.Proxy.Login.AtStore;
 using MailProxy.Proxy.Login.Connect;
-using MailProxy.Proxy.Login.StoreLogin;
 using MailProxy.Transport;
 using MailProxy.Transport.Portable;
 using MailProxy.Transport.Tls;

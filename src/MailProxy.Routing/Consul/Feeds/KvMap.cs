@@ -27,3 +27,5 @@ internal sealed record KvMap<T>(
     /// <summary>True if a key does no harm by being old, and must apply at once, even while Consul has lost others.</summary>
     public bool IsUrgent { get; init; }
 }
+
+internal delegate bool ValueParser<T>(ReadOnlySpan<byte> value, [MaybeNullWhen(false)] out T parsed, [NotNullWhen(false)] out string? problem);

@@ -150,3 +150,6 @@ internal sealed class PartWatches(LargeFolder folder, FeedContext context)
         }
     }
 }
+
+/// <summary>Gets the keys of a part. For the gaps after a fork, the beginning ends with NUL.</summary>
+internal delegate void PartTaker(string beginning, ConsulAnswer<IReadOnlyList<KvPair>> answer);

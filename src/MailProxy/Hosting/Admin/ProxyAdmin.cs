@@ -1,7 +1,9 @@
 using System.Runtime.CompilerServices;
+using MailProxy.Certificates;
 using MailProxy.Hosting.Draining;
 using MailProxy.Http;
-using MailProxy.Operations.SingleProxy;
+using MailProxy.Nodes.Reloading;
+using MailProxy.Operations.Admin.SingleProxy;
 using MailProxy.Proxy.SessionList;
 using MailProxy.Proxy.Traffic;
 using MailProxy.Routing.Rules;

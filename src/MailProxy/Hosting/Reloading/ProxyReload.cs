@@ -1,3 +1,5 @@
+using MailProxy.Nodes.Reloading;
+
 namespace MailProxy.Hosting.Reloading;
 
 internal sealed class ProxyReload(

@@ -1,3 +1,5 @@
+using MailProxy.Nodes.Systemd;
+
 namespace MailProxy.Hosting.Systemd;
 
 /// <summary>The settings of a systemd service that decide which files it can read (systemd.exec(5)), from its unit file and its drop-ins.</summary>

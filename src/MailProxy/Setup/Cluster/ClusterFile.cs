@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MailProxy.Store.Hosting;
 using Microsoft.Extensions.Configuration;
 
 namespace MailProxy.Setup.Cluster;

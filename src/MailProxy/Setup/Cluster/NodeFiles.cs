@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MailProxy.Store.Hosting;
 using static MailProxy.Setup.Cluster.ClusterCertificates;
 
 namespace MailProxy.Setup.Cluster;

@@ -1,4 +1,4 @@
-using MailProxy.Operations.SingleProxy;
+using MailProxy.Operations.Admin.SingleProxy;
 using MailProxy.Routing.Consul.Feeds;
 using MailProxy.Routing.Consul.Setup;
 

@@ -3,9 +3,9 @@ using System.Text.Json.Nodes;
 using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Moves;
-using MailProxy.Operations;
 using MailProxy.Operations.Cluster;
 using MailProxy.Routing.Consul;
+using MailProxy.Runtime;
 using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;

@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 using MailProxy.Directory;
-using MailProxy.Proxy.Login.StoreLogin;
+using MailProxy.Proxy.Login.AtStore;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Routing.Catalog;
 using MailProxy.Routing.Health;

@@ -1,8 +1,8 @@
 using System.Net.Security;
 using System.Text;
-using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Testing;
+using MailProxy.Transport.Tls;
 using Xunit;
 
 namespace MailProxy.Proxy.Tests.Login.Connect;

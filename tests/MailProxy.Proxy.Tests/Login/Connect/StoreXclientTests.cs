@@ -1,8 +1,8 @@
 using System.Collections.Frozen;
 using System.Net;
 using MailProxy.Directory;
+using MailProxy.Proxy.Login.AtStore;
 using MailProxy.Proxy.Login.Connect;
-using MailProxy.Proxy.Login.StoreLogin;
 using MailProxy.Routing.Catalog;
 using Xunit;
 

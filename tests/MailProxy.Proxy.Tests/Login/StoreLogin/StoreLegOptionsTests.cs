@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
+using MailProxy.Proxy.Login.AtStore;
 using MailProxy.Proxy.Login.Connect;
-using MailProxy.Proxy.Login.StoreLogin;
 using MailProxy.Testing;
 using Xunit;
 
