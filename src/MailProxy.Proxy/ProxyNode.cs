@@ -125,7 +125,7 @@ public sealed class ProxyNode : IDisposable
 
     /// <summary>Checks a password for the directory provider <c>store</c>.</summary>
     public Task<AuthenticationResult> TryAtStoreAsync(DirectoryUser user, AuthenticationRequest request, CancellationToken stop) =>
-        new Login.StoreTrial(_services.Login, _router, _ids.Next()).RunAsync(user, request, stop);
+        new Login.SharedPasswordCheck(user, request, _services.Login, _router, _ids.Next()).RunAsync(stop);
 
     public RouteReport RouteOf(DirectoryUser user, MailProtocol protocol) => RouteInspection.Inspect(_router, _services.Shared.Settings.Stores, user, protocol);
 

@@ -31,16 +31,16 @@ internal sealed class LoginSession(
             using var attempt = read.Value;
             using var login = new UserLogin(session, services, served, deadline, attempt, store);
             await session.Connection.TakeTurnAsync();
-            var step = await login.AuthenticateAsync();
-            if (step.Result == LoginResult.Authenticated && login.Unchecked is null)
+            var failure = await login.AuthenticateAsync();
+            if (failure is null && login.Unchecked is null)
             {
                 deadline.Charge?.Dispose();
             }
 
-            var isForRelay = relay is not null && step.Result == LoginResult.Authenticated && login.IsForRelay();
+            var isForRelay = relay is not null && failure is null && login.IsForRelay();
             if (isForRelay && login.FindRelayRefusal() is { } refusal)
             {
-                step = refusal;
+                failure = refusal;
             }
             else if (isForRelay)
             {
@@ -53,18 +53,11 @@ internal sealed class LoginSession(
                 return;
             }
 
-            while (!step.IsLast)
-            {
-                // Stores delay their refusals. A guesser who leaves when no quick answer comes must be counted too.
-                deadline.OutlastsClient = step.Result == LoginResult.Connected && login.Unchecked is not null;
-                step = await login.NextAsync(step.Result);
-            }
-
-            deadline.OutlastsClient = false;
+            failure ??= await login.LogInAtStoreAsync();
 
             // The session may last for days, so the password must not stay in memory.
             attempt.Dispose();
-            if (step.Result == LoginResult.LoggedIn)
+            if (failure is null)
             {
                 login.Admission?.Succeeded();
                 login.Unchecked?.Accepted();
@@ -81,9 +74,9 @@ internal sealed class LoginSession(
 
             // Before the refusal, because the client may try again at once.
             login.Admission?.GiveBack();
-            RecordFailure(attempt, step.Failure!, login.MayLogName);
+            RecordFailure(attempt, failure, login.MayLogName);
             session.Enter(SessionPhase.Answering);
-            if (!await RefuseAsync(step.Failure!))
+            if (!await RefuseAsync(failure))
             {
                 return;
             }

@@ -6,6 +6,7 @@ namespace MailProxy.Proxy.Milter;
 /// </summary>
 /// <param name="clock">The deadline for the whole message.</param>
 internal sealed class MilteredMessage(MilterChain chain, RelayTransaction transaction, SessionContext session, RelayServices services, SessionDeadline clock)
+    : IMessageSink
 {
     // If the milters take longer than one minute, the stores may have stopped waiting. The proxy then starts its transactions with the stores again. Stores
     // should wait 5 minutes for the next command (RFC 5321 4.5.3.2.7), but some wait less.
@@ -16,15 +17,29 @@ internal sealed class MilteredMessage(MilterChain chain, RelayTransaction transa
     // The reply to the client if there was no room to keep the message, otherwise null.
     private RelayReply? _notSpooled;
 
-    /// <summary>True if a milter has changed the header or body.</summary>
+    // A milter's connection has two buffers for a piece of the body.
+    public int HeldBytes => 128 * 1024;
+
     public bool IsEdited { get; private set; }
 
-    /// <summary>Keeps the next bytes of the message.</summary>
-    public async ValueTask AppendAsync(ReadOnlyMemory<byte> octets) => _notSpooled ??= await chain.AppendAsync(octets);
+    public ValueTask BeginAsync(RelayMessage message) => ValueTask.CompletedTask;
+
+    public async ValueTask TakeAsync(RelayMessage message, MessagePiece piece, int count, bool isLast)
+    {
+        _notSpooled ??= await chain.AppendAsync(piece.AsOctets()[^count..]);
+        piece.Clear();
+    }
+
+    public ValueTask<RelayReply?> CompleteAsync(RelayMessage message, MessagePiece piece) => FilterAsync(message);
+
+    public void Dispose()
+    {
+        // The spool belongs to the chain.
+    }
 
     /// <summary>Shows the message to the milters. Then sends it to the stores, but without its end (the final dot or BDAT LAST).</summary>
     /// <returns>Null if the caller may now send the end. Otherwise the reply for the client, which is 250 if a milter discarded the message.</returns>
-    public async ValueTask<RelayReply?> FilterAsync(RelayMessage output)
+    private async ValueTask<RelayReply?> FilterAsync(RelayMessage output)
     {
         if (_notSpooled is not null)
         {

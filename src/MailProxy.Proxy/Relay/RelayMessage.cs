@@ -3,7 +3,7 @@ using System.Numerics;
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// One message on its way from the client to the stores. While the sender is quick, each piece goes to every store before the next is read.
+/// One message on its way from the client to the stores. Its <see cref="IMessageSink"/> decides when the stores get the content.
 /// <see cref="RelayDialogue"/> calls <see cref="BeginAsync"/>, then one of the two Receive methods, and then <see cref="AnswerAsync()"/>.
 /// </summary>
 internal sealed class RelayMessage : IDisposable
@@ -11,9 +11,8 @@ internal sealed class RelayMessage : IDisposable
     /// <summary>The reply after a timeout, for a client that probably believes it has ended its message (<see cref="HasMissedEnd"/>).</summary>
     public const string MissedEnd = "421 4.4.2 The message has not ended: that takes a dot on a line of its own, with CR LF before and behind it.\r\n";
 
-    // A piece, and its copy with doubled dots or for a replay. A milter's connection has two buffers for a piece of the body.
+    // A piece, and its copy with doubled dots or for a replay.
     private const int PieceBytes = 64 * 1024;
-    private const int MilterBytes = 128 * 1024;
 
     private readonly RelayTransaction _transaction;
     private readonly SessionDeadline _deadline;
@@ -24,13 +23,9 @@ internal sealed class RelayMessage : IDisposable
     private readonly MessageChecks _checks;
     private readonly PieceSender _sender;
     private readonly SenderPace _pace;
-    private readonly MessageCopy _copy;
 
     // Prevents duplicate deliveries when the sender retries the message.
     private readonly Repeats _repeats;
-
-    // Keeps the message for the milters. Null if there are no milters.
-    private readonly MilteredMessage? _miltered;
 
     // Corrects the line ends and the header of a message from a user who has logged in. Null for mail from other servers, which is not corrected.
     private readonly SubmittedMessage? _submitted;
@@ -41,6 +36,7 @@ internal sealed class RelayMessage : IDisposable
 
     // The stores that get the message. With milters or after a pause, this list is empty until the message is complete and accepted.
     private StoreTransaction[] _stores = [];
+    private IMessageSink _sink;
     private bool _hasGoAhead;
     private bool _isEndSent;
 
@@ -53,12 +49,11 @@ internal sealed class RelayMessage : IDisposable
     {
         (_transaction, _session, _deadline, _services, _policy) = (transaction, session, deadline, services, policy);
         (_pace, pace.Message) = (pace, this);
-        _copy = new MessageCopy(session, services);
         _repeats = new Repeats(transaction, session, services, policy, mayChange: policy.IsAuthenticated || milters is not null);
         _clock = new SessionDeadline(services.Deadlines, Limits.RelayMessage, CancellationToken.None, CancellationToken.None);
         _checks = new MessageChecks(transaction.Envelope, Limits, policy.IsLmtp);
         _sender = new PieceSender(Limits, _clock, session.Connection, services.Time);
-        _miltered = milters is null ? null : new MilteredMessage(milters, transaction, session, services, _clock);
+        _sink = SinkFor(milters);
         _submitted = policy.IsAuthenticated ? new SubmittedMessage(transaction.Envelope, Id, services.Settings.HostName, services.Time.GetUtcNow()) : null;
     }
 
@@ -75,7 +70,7 @@ internal sealed class RelayMessage : IDisposable
         : Array.Exists(_stores, static store => store.Fault is not null);
 
     /// <summary>An estimate of the message's buffers. The spool's memory doubles as it grows.</summary>
-    public long HeldBytes => PieceBytes + (_miltered is null ? 0 : MilterBytes)
+    public long HeldBytes => PieceBytes + _sink.HeldBytes
         + (long)BitOperations.RoundUpToPowerOf2((ulong)Math.Min(_checks.Size, _services.Settings.Milter.SpoolMemory));
 
     private string Id => _transaction.Envelope.Attempt;
@@ -85,23 +80,12 @@ internal sealed class RelayMessage : IDisposable
     // Correcting the line ends can double the length, so a read then takes only half as many bytes.
     private int ReadLength => _submitted is null ? MessagePiece.ReadLength : MessagePiece.ReadLength / 2;
 
-    /// <summary>Prepares the stores for the message. If there are milters, this happens later, after they have accepted the message.</summary>
-    public async ValueTask BeginAsync()
-    {
-        if (_miltered is null)
-        {
-            if (!_transaction.HasPaused)
-            {
-                UseStores();
-            }
-
-            await BeginAtStoresAsync(Trace());
-        }
-    }
+    public ValueTask BeginAsync() => _sink.BeginAsync(this);
 
     /// <summary>Stops using the stores. A message that is lost stays so, because some of its bytes were not kept.</summary>
     public void Pause()
     {
+        _sink = _sink.AfterPause();
         _checks.Use([]);
         if (!IsLost)
         {
@@ -211,15 +195,9 @@ internal sealed class RelayMessage : IDisposable
 
         _checks.Complete();
         var recipients = _transaction.Recipients;
-        if ((_checks.Refusal ?? (_miltered is null ? null : await _miltered.FilterAsync(this))) is { } refusal)
+        if ((_checks.Refusal ?? await _sink.CompleteAsync(this, _piece)) is { } refusal)
         {
             return await AnswerAsync(MessageVerdict.ForAll(recipients, refusal));
-        }
-
-        var needsCopy = _miltered is null && _transaction.HasPaused && !IsLost;
-        if (needsCopy && await _copy.SendAsync(_transaction, this, _piece.Content.ToArray(), _clock) is { } putOff)
-        {
-            return await AnswerAsync(MessageVerdict.ForAll(recipients, putOff));
         }
 
         if ((_session.IsLockedOut ? RelayReply.Of(ProxyFailure.EndedByOperator) : _transaction.EndMessage()) is { } moved)
@@ -229,7 +207,7 @@ internal sealed class RelayMessage : IDisposable
 
         // If the sender is repeating this message, some stores may have it already. They do not get its end, so they keep no second copy.
         // A lost message must stay lost even if the broken store has it, because the other stores have missed some of its bytes.
-        var isChanged = _miltered is { IsEdited: true } || _submitted is { HasAdded: true };
+        var isChanged = _sink.IsEdited || _submitted is { HasAdded: true };
         var served = IsLost ? [] : _repeats.StoresThatHaveIt(isChanged);
         _stores = served.Count == 0 ? _stores : [.. _stores.Except(served)];
         if (!await SendEndAsync())
@@ -254,8 +232,8 @@ internal sealed class RelayMessage : IDisposable
     }
 
     /// <summary>
-    /// Lets the recipients' stores get all further bytes. Returns the reply if the message is refused, otherwise null. <see cref="MilteredMessage"/> calls this
-    /// method and the next three, after the milters have accepted the message. <see cref="MessageCopy"/> does so after a pause.
+    /// Lets the recipients' stores get all further bytes. Returns the reply if the message is refused, otherwise null.
+    /// This method and the next four are for the sink.
     /// </summary>
     public RelayReply? UseStores()
     {
@@ -276,6 +254,16 @@ internal sealed class RelayMessage : IDisposable
             await store.NameAddressesAsync(_clock.Token);
             await store.Writer.BeginAsync(_clock.Token);
         }
+    }
+
+    public async ValueTask SendPieceAsync()
+    {
+        if (_stores.Length > 0)
+        {
+            await SendAsync(isEnd: false);
+        }
+
+        _piece.Clear();
     }
 
     /// <summary>Sends bytes of a message that was kept.</summary>
@@ -300,10 +288,21 @@ internal sealed class RelayMessage : IDisposable
     public void Dispose()
     {
         _piece.Dispose();
-        _copy.Dispose();
+        _sink.Dispose();
         _sender.Dispose();
         _repeats.Dispose();
         _clock.Dispose();
+    }
+
+    private IMessageSink SinkFor(MilterChain? milters)
+    {
+        if (milters is not null)
+        {
+            return new MilteredMessage(milters, _transaction, _session, _services, _clock);
+        }
+
+        var spooled = new SpooledMessage(_transaction, _session, _services, _clock);
+        return _transaction.HasPaused ? spooled : new StreamedMessage(spooled);
     }
 
     private ValueTask<(ReadOnlySequence<byte> Buffer, bool IsCompleted)> ReadAsync(ProtocolConnection wire)
@@ -312,28 +311,17 @@ internal sealed class RelayMessage : IDisposable
         return _pace.WaitAsync(ClientContent.ReadAsync(wire, _clock, _deadline, Limits));
     }
 
-    // Checks the bytes that were just added to the piece, and sends the piece if it is full. The last bytes wait for the end of the message.
+    // Checks the bytes that were just added to the piece, and gives them to the sink.
     private async ValueTask AddedAsync(int count, bool isScanned, bool isLast)
     {
-        if (_miltered is not null && _checks.Refusal is null)
-        {
-            await _miltered.AppendAsync(_piece.AsOctets()[^count..]);
-        }
-
         _checks.Read(_piece.Content[^count..], isScanned);
         _pace.Received(count);
-        if (_piece.IsFull && !isLast && IsWanted && _miltered is null)
+        if (IsWanted)
         {
-            await _copy.AppendAsync(_piece.AsOctets());
-            if (_stores.Length > 0)
-            {
-                await SendAsync(isEnd: false);
-            }
-
-            _piece.Clear();
+            await _sink.TakeAsync(this, _piece, count, isLast);
         }
 
-        if (!IsWanted || _miltered is not null)
+        if (!IsWanted)
         {
             _piece.Clear();
         }

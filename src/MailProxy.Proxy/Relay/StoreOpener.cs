@@ -39,7 +39,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             return reopened;
         }
 
-        using var turn = node.Health.IsCalm || node.Server is not null ? default : await services.Returning.EnterAsync(node, session.Connection, deadline);
+        using var turn = node.Health.IsCalm || node.Server is not null ? default : await services.Returning.EnterAsync(node, session, deadline);
         if (turn.IsRefused)
         {
             return Outcome<StoreTransaction>.Failed(services.Returning.Refusal(node));
@@ -72,7 +72,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         {
             if (!begun.Value.TryTakeTurn())
             {
-                if (await begun.Value.WaitForTurnAsync(session.Connection, () => session.Connection.ConnectionClosed.IsCancellationRequested) is { } busy)
+                if (await begun.Value.WaitForTurnAsync(session, () => session.Connection.ConnectionClosed.IsCancellationRequested) is { } busy)
                 {
                     return Outcome<StoreTransaction>.Failed(busy);
                 }
@@ -102,7 +102,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         {
             // Read before the handshake, so that a change during it counts.
             var trust = services.Settings.StoreTls.Version;
-            var connected = await hop.Connector.ConnectAsync(attempts, session.Connection, isToldByHeader ? session : null);
+            var connected = await hop.Connector.ConnectAsync(attempts, session, isToldByHeader);
             if (!connected.IsDone)
             {
                 services.Routing.ServerFailed(node);

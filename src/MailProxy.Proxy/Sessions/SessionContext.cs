@@ -7,10 +7,11 @@ namespace MailProxy.Proxy.Sessions;
 
 /// <summary>Everything that is known about a session so far. The session's log line is made from this object.</summary>
 /// <param name="now">The timestamp at which the connection was accepted.</param>
-internal sealed class SessionContext(ulong number, ListenerOptions listener, ConnectionContext connection, TimeProvider time, long now) : IClientFacts
+internal sealed class SessionContext(ulong number, ListenerOptions listener, ConnectionContext connection, TimeProvider time, long now)
+    : IClientFacts, IStoreClient
 {
     // The hop limit (TTL) of a new session. Each proxy passes the limit minus one to the next server, which stops forwarding loops (docs/security.md).
-    private const int FirstTtl = 5;
+    public const int FirstTtl = 5;
 
     private readonly long _startedAt = now;
     private PhaseTimes _phases;
@@ -23,6 +24,8 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     public ulong Number => number;
 
     public ListenerOptions Listener => listener;
+
+    public MailProtocol Protocol => listener.Protocol!.Value;
 
     public ConnectionContext Connection => connection;
 
@@ -145,6 +148,8 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
 
     public TimeSpan Elapsed => time.GetElapsedTime(_startedAt);
 
+    bool IStoreClient.HasHome => true;
+
     string IClientFacts.Listener => listener.Name;
 
     string IClientFacts.ListenerKey => listener.AuthKey;
@@ -181,7 +186,9 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     }
 
     /// <summary>Sets <see cref="Helo"/>, and returns it. What a trusted proxy has said of its client comes first.</summary>
-    public string NoteHello(string name) => Helo = Forwarded is { Helo: { Length: > 0 } told } ? HelloName.Of(told) : name;
+    public string NoteHello(string name) => Helo = NameOfHello(name);
+
+    public string NameOfHello(string name) => Forwarded is { Helo: { Length: > 0 } told } ? HelloName.Of(told) : name;
 
     /// <summary>Records what a PROXY header says about the client.</summary>
     public void SpeaksFor(ForwardedConnection forwarded)
@@ -215,6 +222,8 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
         }
     }
 
+    ValueTask IStoreClient.ReturnHomeAsync() => connection.ReturnHomeAsync();
+
     /// <summary>Ends the trace of the current login, if there is one.</summary>
     public void EndTrace()
     {
@@ -225,7 +234,7 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     public TimeSpan TimeIn(SessionPhase phase) => new(_phases[(int)phase] * TimeSpan.TicksPerMicrosecond);
 
     // A dual-stack listener sees the IPv4 client 192.0.2.1 as ::ffff:192.0.2.1. Stores and people expect the short form.
-    private static IPEndPoint? Unmapped(EndPoint? endPoint)
+    public static IPEndPoint? Unmapped(EndPoint? endPoint)
     {
         if (endPoint is not IPEndPoint given)
         {

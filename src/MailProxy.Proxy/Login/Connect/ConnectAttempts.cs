@@ -68,9 +68,9 @@ internal sealed class ConnectAttempts(
 
     /// <summary>Waits for a turn, and passes over addresses that go down meanwhile. Returns null if the session may connect.</summary>
     /// <param name="isNeedless">Is called from other threads during the wait.</param>
-    public async Task<FailureReport?> WaitForTurnAsync(ConnectionContext client, Func<bool> isNeedless)
+    public async Task<FailureReport?> WaitForTurnAsync(IStoreClient client, Func<bool> isNeedless)
     {
-        var asker = new Asker(key, (OfSession.Session?.Client ?? client.RemoteEndPoint as IPEndPoint)?.Address);
+        var asker = new Asker(key, client.Client?.Address);
         for (var began = _begun; Coming is { } endpoint; _next++)
         {
             var turn = await health!.Queues.WaitAsync(

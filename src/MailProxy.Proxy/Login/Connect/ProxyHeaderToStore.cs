@@ -12,7 +12,7 @@ internal static class ProxyHeaderToStore
     /// serve no single client.
     /// </param>
     /// <exception cref="IOException">The store has closed the connection.</exception>
-    public static async ValueTask SendAsync(ConnectionContext connection, StoreNode store, SessionContext? session, CancellationToken cancellationToken)
+    public static async ValueTask SendAsync(ConnectionContext connection, StoreNode store, IStoreClient? session, CancellationToken cancellationToken)
     {
         if (store.ProxyHeader == StoreProxyHeader.V2)
         {

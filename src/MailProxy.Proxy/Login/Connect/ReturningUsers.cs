@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Login.Connect;
 internal sealed class ReturningUsers(StoreHealthMonitor health, StoreHealthOptions options)
 {
     /// <summary>Waits until the user may log in, but not longer than <see cref="StoreHealthOptions.ReturnWait"/>.</summary>
-    public async ValueTask<ReturnTurn> EnterAsync(StoreNode node, ConnectionContext client, SessionDeadline deadline)
+    public async ValueTask<ReturnTurn> EnterAsync(StoreNode node, IStoreClient client, SessionDeadline deadline)
     {
         using var limit = deadline.Within(options.ReturnWait);
         try

@@ -49,9 +49,8 @@ internal sealed class StoreConnector(
     }
 
     /// <summary>Connects to the next address that accepts the connection. If the store uses STARTTLS, the connection is not encrypted yet.</summary>
-    /// <param name="client">The client's connection. After the proxy has connected to the store, the session continues on this connection's thread.</param>
-    /// <param name="toldOf">The session whose client address is sent to the store in a PROXY header, or null to send none.</param>
-    public async ValueTask<Outcome<StoreConnection>> ConnectAsync(ConnectAttempts attempts, ConnectionContext client, SessionContext? toldOf)
+    /// <param name="namesClient">False if a PROXY header must not have the client's address.</param>
+    public async ValueTask<Outcome<StoreConnection>> ConnectAsync(ConnectAttempts attempts, IStoreClient client, bool namesClient)
     {
         var outcome = default(Outcome<StoreConnection>);
         while (attempts.Next() is { } endpoint)
@@ -80,15 +79,14 @@ internal sealed class StoreConnector(
                     var connection = await (Stores?.ConnectAsync(transport, attempts.Node.Id, resolved.Value[i], attempts.Deadline.Token)
                         ?? transport.ConnectAsync(resolved.Value[i], attempts.Deadline.Token));
 
-                    // A trial of a password has no client whose thread it could share.
-                    if (client is DefaultConnectionContext)
+                    if (!client.HasHome)
                     {
                         await connection.ReturnHomeAsync();
                     }
 
                     if (attempts.Node.ProxyHeader != StoreProxyHeader.None)
                     {
-                        await SendProxyHeaderAsync(connection, attempts, toldOf);
+                        await SendProxyHeaderAsync(connection, attempts, namesClient ? client : null);
                     }
 
                     outcome = attempts.Port.IsImplicit
@@ -120,7 +118,7 @@ internal sealed class StoreConnector(
         return outcome.Report is null ? AllDown(attempts) : outcome;
     }
 
-    private static async ValueTask SendProxyHeaderAsync(ConnectionContext connection, ConnectAttempts attempts, SessionContext? toldOf)
+    private static async ValueTask SendProxyHeaderAsync(ConnectionContext connection, ConnectAttempts attempts, IStoreClient? toldOf)
     {
         try
         {
