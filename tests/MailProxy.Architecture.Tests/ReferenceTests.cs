@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Xunit;
 
 namespace MailProxy.Architecture.Tests;
@@ -69,6 +70,38 @@ public sealed class ReferenceTests
 
         Offences.None(wrong);
     }
+
+    [Fact]
+    public void The_proxys_wing_needs_no_project_outside_itself()
+    {
+        var wing = WingOf("proxy");
+
+        Assert.Empty(wing.Intersect([.. WingOf("mover"), .. WingOf("store")]));
+        Offences.None(
+            from project in Repository.Projects("src").Concat(Repository.Projects("tests"))
+            where wing.Contains(project.Name)
+            from reference in project.References.Except(wing)
+            select $"{project.Name} -> {reference}");
+    }
+
+    [Theory]
+    [InlineData("mover")]
+    [InlineData("store")]
+    public void The_libraries_of_another_wing_need_only_their_own_and_the_proxys(string name)
+    {
+        string[] allowed = [.. WingOf(name), .. WingOf("proxy")];
+
+        Offences.None(
+            from project in Repository.Projects("src")
+            where WingOf(name).Contains(project.Name)
+            from reference in project.References.Except(allowed)
+            select $"{project.Name} -> {reference}");
+    }
+
+    [Fact]
+    public void Only_the_program_and_what_operators_use_stand_above_the_wings() => Assert.Equal(
+        ["MailProxy", "MailProxy.Operations", "MailProxy.WebConsole"],
+        Repository.Projects("src").Select(project => project.Name).Except([.. WingOf("proxy"), .. WingOf("mover"), .. WingOf("store")]));
 
     [Fact]
     public void Projects_only_use_allowed_packages()
@@ -144,5 +177,11 @@ public sealed class ReferenceTests
 
         Offences.None(used.Where(package => !central.Contains($"Include=\"{package}\"", StringComparison.Ordinal)));
         Offences.None(used.Where(package => !decisions.Contains(package, StringComparison.Ordinal)));
+    }
+
+    private static string[] WingOf(string name)
+    {
+        var filter = JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "src", $"{name}.slnf")))!;
+        return [.. filter["solution"]!["projects"]!.AsArray().Select(project => Path.GetFileNameWithoutExtension((string)project!))];
     }
 }
