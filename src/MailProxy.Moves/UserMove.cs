@@ -12,10 +12,10 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
 {
     private readonly MirrorAftermath _aftermath = new(context, copierOutput);
 
-    /// <returns>The exit code.</returns>
+    /// <returns>True if all that was asked for is done.</returns>
     /// <exception cref="MoveException">The request cannot be carried out, and the message tells the operator what to do.</exception>
     /// <exception cref="OperationCanceledException">The operator interrupted the command.</exception>
-    public async Task<int> RunAsync(MoveRequest request, MoveReport report, CancellationToken stop)
+    public async Task<bool> RunAsync(MoveRequest request, MoveReport report, CancellationToken stop)
     {
         await context.StartAsync(stop);
         var user = await context.FindUserAsync(request.User, stop);
@@ -24,7 +24,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         {
             case MoveRequestKind.Status:
                 report.Status(unfinished, user.Name);
-                return 0;
+                return true;
             case MoveRequestKind.Begin or MoveRequestKind.DryRun:
                 return await BeginCommandAsync(request, user, unfinished, report, stop);
             default:
@@ -153,7 +153,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
             + MoveReport.HowToContinue(move)
         : null;
 
-    private async Task<int> BeginCommandAsync(MoveRequest request, DirectoryUser user, MoveListing? unfinished, MoveReport report, CancellationToken stop)
+    private async Task<bool> BeginCommandAsync(MoveRequest request, DirectoryUser user, MoveListing? unfinished, MoveReport report, CancellationToken stop)
     {
         if (unfinished is not null)
         {
@@ -175,7 +175,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
             }
 
             await new FinishedMove(context, report).ConfirmAsync(user.Name, request.To!, route.Detail, request.Settings.Purge, stop);
-            return 0;
+            return true;
         }
 
         var from = route.StoreId ?? throw new MoveException($"{user.Name} has no store to move from: {route.Detail}.");
@@ -186,7 +186,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         {
             var preview = await PreviewAsync(user.Name, from, to, request.Settings, stop);
             report.Preview(notes.Aggregate(preview, (all, note) => all.With(note)));
-            return 0;
+            return true;
         }
 
         StoreNotes.RequireAccepted(context, from, to, request.Settings.Losses);
@@ -199,7 +199,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
             user.Name, from, to, isPinned: pin is not null, isPlanned: false, request.Settings, ProgressOf(request.Settings.Server, report), stop);
         await RetirePinAsync(user.Name, to, result.Outcome == MoveOutcome.Moved && request.Settings.Server is null, stop);
         report.End(user.Name, from, request.Settings.Server is { } chosen ? $"{chosen} of {to}" : to, result);
-        return result.Outcome == MoveOutcome.Moved ? 0 : 1;
+        return result.Outcome == MoveOutcome.Moved;
     }
 
     // A move to another server of the same store copies no mail. The only step that is reported is the wait for the proxies' confirmations.
@@ -230,7 +230,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         return found.Server;
     }
 
-    private async Task<int> ResumeCommandAsync(MoveRequest request, MoveListing unfinished, MoveReport report, CancellationToken stop)
+    private async Task<bool> ResumeCommandAsync(MoveRequest request, MoveListing unfinished, MoveReport report, CancellationToken stop)
     {
         var move = unfinished.Move;
         if (move.Via is null && request.Settings.Via is not null)
@@ -247,14 +247,14 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         if (request.Kind == MoveRequestKind.Discard)
         {
             await new StaleRecord(context).DiscardAsync(move, request.To!, report, stop);
-            return 0;
+            return true;
         }
 
         var isAbort = request.Kind == MoveRequestKind.Abort;
         var result = await ResumeAsync(move, isAbort, request.Settings, ProgressOf(move.Server, report), stop);
         await RetirePinAsync(move.User, move.To, result.Outcome == MoveOutcome.Moved && move.Server is null, stop);
         report.End(move.User, move.From, move.Server is { } server ? $"{server} of {move.To}" : move.To, result);
-        return result.Outcome == (isAbort ? MoveOutcome.Undone : MoveOutcome.Moved) ? 0 : 1;
+        return result.Outcome == (isAbort ? MoveOutcome.Undone : MoveOutcome.Moved);
     }
 
     // The move is complete, whatever becomes of its pin.

@@ -41,7 +41,7 @@ public sealed class PeerTrials(ProxySettings settings, IMailTransport transport,
         var facts = new MilterFacts(settings.HostName, "", null, null, "", null, "", null, "");
         try
         {
-            await using var session = await MilterSession.OpenAsync(milter, facts, new SocketMilterDialer(), time);
+            await using var session = await MilterSession.OpenAsync(milter, facts, time);
             return null;
         }
         catch (MilterException exception)

@@ -1,6 +1,7 @@
 using System.Collections;
 using MailProxy.Http.Metrics;
 using MailProxy.Logging;
+using MailProxy.Nodes.Configuration;
 using MailProxy.Nodes.Reloading;
 using MailProxy.Routing.Catalog;
 using MailProxy.Routing.Consul.Registration;
@@ -140,7 +141,7 @@ internal sealed class StoreHost : INode
     // Each part starts when it is created, because the next ones need it open.
     private async Task StartAsync(CancellationToken cancellationToken)
     {
-        StoreReload.TellWarnings(_config, _logger);
+        _config.LogWarnings(_logger);
         _identity = new(_config, _logger, _time);
 
         // Both may wait for Consul, so they run together. A second process with this name is told first, because its folder must not be adopted.

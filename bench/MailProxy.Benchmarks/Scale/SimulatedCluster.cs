@@ -47,9 +47,9 @@ internal sealed class SimulatedCluster(ConsulOptions forCommands) : IPinWitnesse
         TimeProvider.System)
     { PinTools = new(this, Directory, Settle) };
 
-    /// <summary>Runs <c>mailproxy stores drain STORE --parallel 64</c>, and returns its exit code.</summary>
+    /// <summary>Runs <c>mailproxy stores drain STORE --parallel 64</c>, and returns true if it is done.</summary>
     /// <param name="finish">Does what the first Ctrl-C does.</param>
-    public async Task<int> DrainAsync(string store, IReadOnlyList<string> to, Action<string> say, CancellationToken finish)
+    public async Task<bool> DrainAsync(string store, IReadOnlyList<string> to, Action<string> say, CancellationToken finish)
     {
         await using var context = OpenMoves();
         using var lines = new LineWriter(say);

@@ -9,10 +9,10 @@ internal sealed class DomainMove(MoveContext context, string domain, string stor
     // Users may get their first mail while the others move.
     private const int MaxRounds = 3;
 
-    /// <returns>The exit code.</returns>
+    /// <returns>True if all that was asked for is done.</returns>
     /// <param name="finish">Cancel this to finish the current moves and begin no others.</param>
     /// <param name="stop">Cancel this to stop all moves immediately. Stopped moves can be resumed later.</param>
-    public async Task<int> RunAsync(CancellationToken finish, CancellationToken stop)
+    public async Task<bool> RunAsync(CancellationToken finish, CancellationToken stop)
     {
         await context.StartAsync(stop);
         context.RequireTarget(store);
@@ -48,7 +48,7 @@ internal sealed class DomainMove(MoveContext context, string domain, string stor
 
         if (isDryRun)
         {
-            return 0;
+            return true;
         }
 
         await using var handle = await run.LockAsync(new(PlanRecord.Domain, context.Time.GetUtcNow(), context.Operator) { To = [store] }, stop);
@@ -68,7 +68,7 @@ internal sealed class DomainMove(MoveContext context, string domain, string stor
             .. remarks,
             isChanged ? $"The key of {domain} names {store} now.{(run.Retirement is null ? " The users who have moved keep their pins." : "")}"
                 : $"The key of {domain} was not changed, because users are left. Repeat the command."]);
-        return isDone ? 0 : 1;
+        return isDone;
     }
 
     private async Task<(List<(string User, string Reason)> Failed, bool IsChanged)> SwitchAsync(

@@ -8,11 +8,11 @@ namespace MailProxy.Moves.Bulk;
 /// </summary>
 internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, BulkMoveRequest request, BulkMoveReport report)
 {
-    /// <returns>The exit code.</returns>
+    /// <returns>True if all that was asked for is done.</returns>
     /// <param name="finish">Cancel this to finish the current moves and begin no others.</param>
     /// <param name="stop">Cancel this to stop all moves immediately. Stopped moves can be resumed later.</param>
     /// <exception cref="MoveException">The slots cannot be moved, and the message tells the operator what to do.</exception>
-    public async Task<int> RunAsync(CancellationToken finish, CancellationToken stop)
+    public async Task<bool> RunAsync(CancellationToken finish, CancellationToken stop)
     {
         await context.StartAsync(stop);
         var unfinished = await context.Routes.Plans.FindAsync(PlanRecord.Rebalance, stop);
@@ -21,7 +21,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         if (request.Kind == BulkMoveRequestKind.Status)
         {
             ShowStatus(unfinished, interrupted.Count);
-            return 0;
+            return true;
         }
 
         if (request.Kind == BulkMoveRequestKind.Resume && unfinished is null && interrupted.Count == 0)
@@ -33,7 +33,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         if (open == TimeSpan.Zero)
         {
             report.End(isDone: true, [], ["The time window is closed. Nothing was changed."]);
-            return 0;
+            return true;
         }
 
         using var closing = new CancellationTokenSource(open ?? Timeout.InfiniteTimeSpan, context.Time);
@@ -72,7 +72,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         await run.ShowAsync(plan, stop);
         if (request.Kind == BulkMoveRequestKind.DryRun)
         {
-            return 0;
+            return true;
         }
 
         if (isFirstTable)
@@ -93,7 +93,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         {
             await handle.ForgetAsync(either.Token);
             report.End(isDone: true, [], ["The time window has closed. Users who were not moved are served by their old store, until the next run."]);
-            return 0;
+            return true;
         }
 
         await KeepWeightsAsync(weights, finish, either.Token);
@@ -159,7 +159,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         return [.. begun, .. waiting];
     }
 
-    private async Task<int> EndAsync(
+    private async Task<bool> EndAsync(
         BulkMove run, List<(string User, string Reason)> failed, PlanHandle handle, CancellationToken finish, CancellationToken stop)
     {
         var remarks = await run.RemarksAsync(stop);
@@ -175,7 +175,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
             : isDone ? "Every slot and its users are at the store that was asked for."
             : $"The users listed above are served by their old store. Solve the problems, then repeat '{slots.Command} --resume'.";
         report.End(isDone, failed, [.. remarks, remark]);
-        return isDone ? 0 : 1;
+        return isDone;
     }
 
     private void ShowStatus(PlanListing? unfinished, int waiting)

@@ -13,11 +13,11 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
     // domain's route may still point to this store.
     private const int MaxRounds = 3;
 
-    /// <returns>The exit code.</returns>
+    /// <returns>True if all that was asked for is done.</returns>
     /// <param name="finish">Cancel this to finish the current moves and begin no others.</param>
     /// <param name="stop">Cancel this to stop all moves immediately. Stopped moves can be resumed later.</param>
     /// <exception cref="MoveException">The store cannot be drained, and the message tells the operator what to do.</exception>
-    public async Task<int> RunAsync(CancellationToken finish, CancellationToken stop)
+    public async Task<bool> RunAsync(CancellationToken finish, CancellationToken stop)
     {
         await context.StartAsync(stop);
         var unfinished = await context.Routes.Plans.FindAsync(PlanRecord.Drain(store), stop);
@@ -60,7 +60,7 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
 
         if (request.Kind == BulkMoveRequestKind.DryRun)
         {
-            return 0;
+            return true;
         }
 
         var record = new PlanRecord(PlanRecord.Drain(store), context.Time.GetUtcNow(), context.Operator)
@@ -159,7 +159,7 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         }
     }
 
-    private async Task<int> EndAsync(BulkMove run, Roll first, PlanHandle handle, CancellationToken finish, CancellationToken stop)
+    private async Task<bool> EndAsync(BulkMove run, Roll first, PlanHandle handle, CancellationToken finish, CancellationToken stop)
     {
         var roll = run.Residents.AsksStores ? await run.Residents.CallAsync(store, withSizes: false, null, stop) : first;
         var strays = await Strays.FindAsync(run, request, store, roll, isEnd: true, stop);
@@ -226,7 +226,7 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
 
         var isDone = hasMovedAll && !leavesMail;
         report.End(isDone, failed, remarks);
-        return isDone ? 0 : 1;
+        return isDone;
     }
 
     private async Task<string?> DescribeOmittedAsync(BulkMove run, Roll roll, CancellationToken stop) =>
@@ -256,7 +256,7 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         return $"{state} {copies} are still there. Set it offline, and keep it until 'mailproxy stores remove {store}' has compared them.";
     }
 
-    private async Task<int> ShowStatusAsync(BulkMove run, PlanListing? unfinished, CancellationToken stop)
+    private async Task<bool> ShowStatusAsync(BulkMove run, PlanListing? unfinished, CancellationToken stop)
     {
         var left = run.Residents.AsksStores ? (await run.Residents.ReadAsync(store, withSizes: false, stop)).Count : (int?)null;
         var interrupted = await run.InterruptedAsync(move => move.From == store, stop);
@@ -270,7 +270,7 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
             new DrainStatus(
                 store, state, unfinished is not null, unfinished?.IsDriven, unfinished?.Plan.Operator, unfinished?.Plan.Started, left,
                 [.. interrupted.Select(user => user.User)]));
-        return 0;
+        return true;
     }
 
     private Dictionary<string, int> WeightsOf(IReadOnlyList<string> to, SlotTable? table, IReadOnlyDictionary<string, int>? planned)

@@ -80,4 +80,4 @@ internal sealed class CommandMover(string command, MoveContext context, MoveLoss
 /// <param name="Program">The words that start this program.</param>
 /// <param name="ConfigFile">The full path of the configuration that the move uses.</param>
 /// <param name="LogInAsync">Logs in at a store as the user with this name. Throws <see cref="MoveException"/> with the reason if that fails.</param>
-internal sealed record CopyTools(IReadOnlyList<string> Program, string ConfigFile, Func<StoreNode, string, CancellationToken, Task<IMailReader>> LogInAsync);
+internal sealed record CopyTools(IReadOnlyList<string> Program, string ConfigFile, Func<StoreNode, string, CancellationToken, Task<ImapMailReader>> LogInAsync);

@@ -5,7 +5,7 @@ namespace MailProxy.Moves.Copying;
 /// store has.
 /// </summary>
 internal sealed class TargetCheck(
-    MoveRecord move, Func<CancellationToken, Task<IMailReader>> logInAtSource, Func<CancellationToken, Task<IMailReader>> logInAtTarget)
+    MoveRecord move, Func<CancellationToken, Task<ImapMailReader>> logInAtSource, Func<CancellationToken, Task<ImapMailReader>> logInAtTarget)
 {
     // A message takes about 100 bytes of memory during the comparison.
     private const int MaxMessages = 5_000_000;
@@ -40,9 +40,9 @@ internal sealed class TargetCheck(
     }
 
     private async Task<(List<MailFolder>? Folders, string Problem)> TryReadAsync(
-        Func<CancellationToken, Task<IMailReader>> logIn, string store, bool isTarget, CancellationToken cancellationToken)
+        Func<CancellationToken, Task<ImapMailReader>> logIn, string store, bool isTarget, CancellationToken cancellationToken)
     {
-        IMailReader reader;
+        ImapMailReader reader;
         try
         {
             reader = await logIn(cancellationToken);
@@ -67,7 +67,7 @@ internal sealed class TargetCheck(
         }
     }
 
-    private async Task<List<MailFolder>> ReadAsync(IMailReader reader, bool isTarget, CancellationToken cancellationToken)
+    private async Task<List<MailFolder>> ReadAsync(ImapMailReader reader, bool isTarget, CancellationToken cancellationToken)
     {
         // Reading would create the INBOX with an id of its own. With Maildir, 'doveadm backup' then fails for good, because it cannot replace an INBOX.
         var skipsInbox = isTarget && await reader.LacksInboxAsync(() => IsInboxWantedAsync(cancellationToken), cancellationToken);

@@ -46,12 +46,11 @@ internal sealed class JobLedger(RetryingConsul consul) : IDisposable
             await consul.RunAsync(() => consul.Client.Kv.DeleteCasAsync(consul.Keys.Job(old.Job.Id), old.Index, stop), stop);
         }
 
-        return await LockAsync(job, [], stop) ?? throw new MoveException($"Consul did not lock {consul.Keys.Job(job.Id)}. Nothing was changed.");
+        return await LockAsync(job, null, stop) ?? throw new MoveException($"Consul did not lock {consul.Keys.Job(job.Id)}. Nothing was changed.");
     }
 
     /// <summary>Locks a job that no node runs. Returns null if the record has changed since it was listed.</summary>
-    public Task<JobHandle?> TakeAsync(JobListing listing, CancellationToken stop) =>
-        LockAsync(listing.Job, [new() { Verb = "check-index", Key = consul.Keys.Job(listing.Job.Id), Index = listing.Index }], stop);
+    public Task<JobHandle?> TakeAsync(JobListing listing, CancellationToken stop) => LockAsync(listing.Job, listing.Index, stop);
 
     public Task AskToStopAsync(string id, string who, CancellationToken stop) =>
         consul.RunAsync(() => consul.Client.Kv.PutAsync(consul.Keys.JobStop(id), System.Text.Encoding.UTF8.GetBytes(who), stop), stop);
@@ -60,15 +59,11 @@ internal sealed class JobLedger(RetryingConsul consul) : IDisposable
 
     internal static byte[] Write(JobRecord job) => JsonSerializer.SerializeToUtf8Bytes(job, MovesJson.Default.JobRecord);
 
-    private Task<JobHandle?> LockAsync(JobRecord job, IReadOnlyList<TxnKvOperation> checks, CancellationToken stop) => consul.LockAsync(
-        $"mailproxy job {job.Id}",
-        async lease =>
-        {
-            TxnKvOperation take = new() { Verb = "lock", Key = consul.Keys.Job(job.Id), Value = Write(job), Session = lease.Id };
-            var answer = await consul.RunAsync(() => consul.Client.Txn.ApplyAsync([.. checks, take], stop), stop);
-            return answer.Errors is null or { Count: 0 } ? new JobHandle(consul, job, lease) : null;
-        },
-        stop);
+    private async Task<JobHandle?> LockAsync(JobRecord job, ulong? index, CancellationToken stop)
+    {
+        var wanted = new WantedLock(consul.Keys.Job(job.Id), Write(job), $"mailproxy job {job.Id}") { Index = index };
+        return await LockedKey.TryTakeAsync(consul, wanted, stop) is { } locked ? new JobHandle(consul, job, locked) : null;
+    }
 
     private JobListing? Read(KvPair pair)
     {

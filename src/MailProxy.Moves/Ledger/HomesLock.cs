@@ -12,21 +12,12 @@ internal sealed class HomesLock(RetryingConsul consul)
     /// <summary>Runs the work under the lock. It must read the pins before it writes, and its token is cancelled if the lock is lost.</summary>
     public async Task<T> WriteAsync<T>(string who, Func<CancellationToken, Task<T>> work, CancellationToken stop)
     {
-        var (key, value) = (consul.Keys.HomesLock, System.Text.Encoding.UTF8.GetBytes(who));
-        await using var lease = await consul.RunAsync(() => ConsulLease.OfCommandAsync(consul.Client, $"mailproxy homes by {who}", consul.Time, stop), stop);
-        while (!await consul.RunAsync(() => consul.Client.Kv.AcquireAsync(key, value, lease.Id, stop), stop))
-        {
-            await AwaitFreeAsync(stop);
-            await Task.Delay(Look, consul.Time, stop);
-        }
-
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.Lost);
+        await using var locked = await TakeAsync(who, stop);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, locked.Lost);
         try
         {
             var result = await work(either.Token);
-            await consul.RunAsync(
-                () => consul.Client.Txn.ApplyAsync([new() { Verb = "check-session", Key = key, Session = lease.Id }, new() { Verb = "delete", Key = key }], stop),
-                stop);
+            await locked.DeleteAsync(stop);
             return result;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
@@ -47,6 +38,21 @@ internal sealed class HomesLock(RetryingConsul consul)
                 throw new MoveException($"Another command, of {PrintableText.Of(System.Text.Encoding.UTF8.GetString(holder.Value ?? []))}, is writing homes.");
             }
 
+            await Task.Delay(Look, consul.Time, stop);
+        }
+    }
+
+    private async Task<LockedKey> TakeAsync(string who, CancellationToken stop)
+    {
+        var wanted = new WantedLock(consul.Keys.HomesLock, Encoding.UTF8.GetBytes(who), $"mailproxy homes by {who}");
+        while (true)
+        {
+            if (await LockedKey.TryTakeAsync(consul, wanted, stop) is { } locked)
+            {
+                return locked;
+            }
+
+            await AwaitFreeAsync(stop);
             await Task.Delay(Look, consul.Time, stop);
         }
     }

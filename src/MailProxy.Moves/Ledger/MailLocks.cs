@@ -11,30 +11,18 @@ internal sealed class MailLocks(RetryingConsul consul)
     public async Task<ConsulLease> TakeAsync(string user, string who, TextWriter notes, CancellationToken stop)
     {
         var key = consul.Keys.MailLock(user);
-        var began = consul.Time.GetTimestamp();
-        var hasTold = false;
-        while (true)
+        KvPair? holder = null;
+        async Task<LockedKey?> TryTakeAsync()
         {
-            if (await consul.GetAsync(key, stop) is { Session: not null } holder)
-            {
-                if (consul.Time.GetElapsedTime(began) >= ConsulLease.TakeOverPatience)
-                {
-                    throw Taken(user, holder);
-                }
-
-                if (!hasTold)
-                {
-                    await notes.WriteLineAsync($"A command of {NameOf(holder)} has locked the mail of {user}; waiting for its lock to end.");
-                    hasTold = true;
-                }
-            }
-            else if (await TryTakeAsync(key, who, stop) is { } lease)
-            {
-                return lease;
-            }
-
-            await Task.Delay(ConsulLease.TakeOverPause, consul.Time, stop);
+            holder = await consul.GetAsync(key, stop);
+            var wanted = new WantedLock(key, Encoding.UTF8.GetBytes(who), $"mailproxy old copies by {who}") { EndsWithSession = true };
+            return holder?.Session is null ? await LockedKey.TryTakeAsync(consul, wanted, stop) : null;
         }
+
+        var locked = await LockedKey.WaitAsync(
+            consul, ConsulLease.TakeOverPatience, TryTakeAsync, () => Taken(user, holder),
+            () => notes.WriteLine($"A command of {NameOf(holder)} has locked the mail of {user}; waiting for its lock to end."), stop);
+        return locked.Lease;
     }
 
     /// <exception cref="MoveException">The session does not have the lock any more.</exception>
@@ -57,35 +45,15 @@ internal sealed class MailLocks(RetryingConsul consul)
 
         if (holder.Session is not null)
         {
-            throw Taken(user, holder);
+            throw new MoveException(Taken(user, holder));
         }
 
         // 'consul kv import' brings a key back without its session. It would keep the user from moving for good.
         await consul.RunAsync(() => consul.Client.Kv.DeleteCasAsync(holder.Key, holder.ModifyIndex, stop), stop);
     }
 
-    private static string NameOf(KvPair holder) => PrintableText.Of(Encoding.UTF8.GetString(holder.Value ?? []));
+    private static string NameOf(KvPair? holder) => holder is null ? "somebody" : PrintableText.Of(Encoding.UTF8.GetString(holder.Value ?? []));
 
-    private static MoveException Taken(string user, KvPair holder) => new(
-        $"A command of {NameOf(holder)} purges, merges, restores or erases mail of {user}, or died less than 30 s ago. "
-        + "Repeat this command when it has ended.");
-
-    private async Task<ConsulLease?> TryTakeAsync(string key, string who, CancellationToken stop)
-    {
-        var lease = await consul.RunAsync(
-            () => ConsulLease.OfLockAsync(consul.Client, $"mailproxy old copies by {who}", consul.Time, stop), stop);
-        var isTaken = false;
-        try
-        {
-            isTaken = await consul.RunAsync(() => consul.Client.Kv.AcquireAsync(key, Encoding.UTF8.GetBytes(who), lease.Id, stop), stop);
-            return isTaken ? lease : null;
-        }
-        finally
-        {
-            if (!isTaken)
-            {
-                await lease.DisposeAsync();
-            }
-        }
-    }
+    private static string Taken(string user, KvPair? holder) =>
+        $"A command of {NameOf(holder)} purges, merges, restores or erases mail of {user}, or died less than 30 s ago. Repeat this command when it has ended.";
 }

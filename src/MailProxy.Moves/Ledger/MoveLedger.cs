@@ -73,27 +73,24 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
     /// Locks a move that an earlier command did not finish. The lock of a command that has just died lasts up to 35 s, so this method waits that long.
     /// </summary>
     /// <exception cref="MoveException">Another command is working on the move, or the move has ended.</exception>
-    public async Task<IMoveHandle> TakeOverAsync(string id, string operatorName, CancellationToken cancellationToken)
+    public Task<IMoveHandle> TakeOverAsync(string id, string operatorName, CancellationToken stop)
     {
-        var started = consul.Time.GetTimestamp();
-        while (true)
+        MoveRecord move = null!;
+        async Task<IMoveHandle?> TryTakeAsync()
         {
-            var pair = await consul.GetAsync(_keys.Move(id), cancellationToken) ?? throw new MoveException($"Move {id} has ended.");
-            var move = Listing(pair).Move;
-            if (pair.Session is null && await TryTakeOverAsync(pair, move, operatorName, cancellationToken) is { } handle)
-            {
-                return handle;
-            }
-
-            if (consul.Time.GetElapsedTime(started) >= patience)
-            {
-                throw new MoveException(
-                    $"{move.User} is being moved from {move.From} to {move.To} by {move.Operator}, whose command still runs (step: {MoveText.NameOf(move.Step)}). "
-                    + "Let it finish, or stop it there and repeat this command.");
-            }
-
-            await Task.Delay(ConsulLease.TakeOverPause, consul.Time, cancellationToken);
+            var pair = await consul.GetAsync(_keys.Move(id), stop) ?? throw new MoveException($"Move {id} has ended.");
+            move = Listing(pair).Move;
+            var mine = move with { Operator = operatorName, Epoch = move.Epoch + 1 };
+            var wanted = new WantedLock(pair.Key, MoveText.Write(mine), $"mailproxy move {id} by {operatorName}") { Index = pair.ModifyIndex };
+            return pair.Session is null && await LockedKey.TryTakeAsync(consul, wanted, stop) is { } locked
+                ? new MoveHandle(consul, mine, locked.Lease, _company, _ => locked.DisposeAsync())
+                : null;
         }
+
+        string Refusal() =>
+            $"{move.User} is being moved from {move.From} to {move.To} by {move.Operator}, whose command still runs (step: {MoveText.NameOf(move.Step)}). "
+            + "Let it finish, or stop it there and repeat this command.";
+        return LockedKey.WaitAsync(consul, patience, TryTakeAsync, Refusal, onWait: null, stop);
     }
 
     public void Dispose() => consul.Dispose();
@@ -104,8 +101,6 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
 
     private static MoveListing Listing(KvPair pair) => TryList(pair, out var problem)
         ?? throw new MoveException($"Consul key {pair.Key} cannot be read: {problem}. Was it written by a newer version, or by hand?");
-
-    private static string SessionName(MoveRecord move) => $"mailproxy move {move.Id} by {move.Operator}";
 
     private async Task<(Pin? Pin, ulong Index)> ReadPinAsync(string user, CancellationToken cancellationToken)
     {
@@ -176,36 +171,5 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
         await consul.AnnouncePinAsync(move.User, cancellationToken);
         return errors is [{ OpIndex: > 0 } error, ..]
             ? throw new ConsulException(ConsulFault.Temporary, $"the move could not be recorded: {error.What}") : errors.Count == 0;
-    }
-
-    private async Task<IMoveHandle?> TryTakeOverAsync(KvPair pair, MoveRecord move, string operatorName, CancellationToken cancellationToken)
-    {
-        var mine = move with { Operator = operatorName, Epoch = move.Epoch + 1 };
-        return await consul.LockAsync(SessionName(mine), TakeAsync, cancellationToken);
-
-        async Task<MoveHandle?> TakeAsync(ConsulLease lease)
-        {
-            try
-            {
-                // The check of the index fails if somebody has changed the record since it was read.
-                var answer = await consul.Client.Txn.ApplyAsync(
-                    [
-                        new TxnKvOperation { Verb = "check-index", Key = pair.Key, Index = pair.ModifyIndex },
-                        new TxnKvOperation { Verb = "lock", Key = pair.Key, Value = MoveText.Write(mine), Session = lease.Id },
-                    ],
-                    cancellationToken);
-                return answer.Errors is null or { Count: 0 } ? new MoveHandle(consul, mine, lease, _company, _ => lease.DisposeAsync()) : null;
-            }
-            catch (ConsulException e) when (e.Fault is not (ConsulFault.Denied or ConsulFault.Permanent))
-            {
-                // Perhaps Consul granted the lock, but its reply was lost. Returning null is still safe: the Consul session is then ended, which releases the
-                // lock. The caller then reads the record again.
-                return null;
-            }
-            catch (ConsulException e)
-            {
-                throw RetryingConsul.Refusal(e);
-            }
-        }
     }
 }

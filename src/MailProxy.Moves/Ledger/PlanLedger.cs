@@ -27,7 +27,10 @@ internal sealed class PlanLedger(RetryingConsul consul)
         {
             await using (handle)
             {
-                await (before.Any(listing => listing.Plan.Id == plan.Id) ? Task.CompletedTask : handle.ForgetAsync(stop));
+                if (!before.Any(listing => listing.Plan.Id == plan.Id))
+                {
+                    await handle.ForgetAsync(stop);
+                }
             }
 
             throw;
@@ -36,34 +39,21 @@ internal sealed class PlanLedger(RetryingConsul consul)
 
     /// <summary>Writes and locks a plan. If another command has the lock, this method waits up to 35 s, because that command may have died.</summary>
     /// <exception cref="MoveException">Another command is carrying out the plan.</exception>
-    public async Task<PlanHandle> TakeAsync(PlanRecord plan, Action<string> onWait, CancellationToken cancellationToken)
+    public Task<PlanHandle> TakeAsync(PlanRecord plan, Action<string> onWait, CancellationToken stop)
     {
-        var started = consul.Time.GetTimestamp();
-        var hasReported = false;
-        while (true)
+        var (key, driver) = (consul.Keys.Plan(plan.Id), "");
+        async Task<PlanHandle?> TryTakeAsync()
         {
-            var there = await FindAsync(plan.Id, cancellationToken);
+            var there = await FindAsync(plan.Id, stop);
+            driver = there?.Plan.Operator ?? "somebody";
             var mine = plan with { Started = there?.Plan.Started ?? plan.Started };
-            if (there is not { IsDriven: true } && await TryTakeAsync(mine, cancellationToken) is { } handle)
-            {
-                return handle;
-            }
-
-            var driver = there?.Plan.Operator ?? "somebody";
-            if (consul.Time.GetElapsedTime(started) >= ConsulLease.TakeOverPatience)
-            {
-                throw new MoveException(
-                    $"{driver} runs the same command ({consul.Keys.Plan(plan.Id)}). Let it finish, or stop it there and repeat this command.");
-            }
-
-            if (!hasReported)
-            {
-                onWait(driver);
-                hasReported = true;
-            }
-
-            await Task.Delay(ConsulLease.TakeOverPause, consul.Time, cancellationToken);
+            var wanted = new WantedLock(key, PlanText.Write(mine), $"mailproxy {plan.Id} by {plan.Operator}");
+            return there is not { IsDriven: true } && await LockedKey.TryTakeAsync(consul, wanted, stop) is { } locked ? new PlanHandle(mine, locked) : null;
         }
+
+        return LockedKey.WaitAsync(
+            consul, ConsulLease.TakeOverPatience, TryTakeAsync,
+            () => $"{driver} runs the same command ({key}). Let it finish, or stop it there and repeat this command.", () => onWait(driver), stop);
     }
 
     private static void RequireFit(PlanRecord plan, IReadOnlyList<PlanListing> plans)
@@ -83,16 +73,6 @@ internal sealed class PlanLedger(RetryingConsul consul)
 
     private PlanListing Listing(KvPair pair) => TryList(pair, out var problem) ?? throw new MoveException(
         $"Consul key {pair.Key} cannot be read: {problem}. Was it written by a newer version, or by hand? Delete it if the command does not run anywhere.");
-
-    private Task<PlanHandle?> TryTakeAsync(PlanRecord plan, CancellationToken cancellationToken) => consul.LockAsync(
-        $"mailproxy {plan.Id} by {plan.Operator}",
-        async lease =>
-        {
-            var isTaken = await consul.RunAsync(
-                () => consul.Client.Kv.AcquireAsync(consul.Keys.Plan(plan.Id), PlanText.Write(plan), lease.Id, cancellationToken), cancellationToken);
-            return isTaken ? new PlanHandle(consul, plan, lease) : null;
-        },
-        cancellationToken);
 }
 
 /// <summary>A plan, and whether a command is working on it.</summary>

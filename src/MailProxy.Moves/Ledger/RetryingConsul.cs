@@ -63,27 +63,6 @@ internal sealed class RetryingConsul(IConsulClient client, string prefix, TimePr
     public async Task<IReadOnlyList<KvPair>> ListAsync(string folder, CancellationToken cancellationToken) =>
         (await RunAsync(() => client.Kv.ListAsync(folder, default, cancellationToken), cancellationToken)).Value;
 
-    /// <summary>Takes a lock with a new Consul session. If the lock is not free, the session ends at once.</summary>
-    /// <param name="name">The name that Consul shows for the session.</param>
-    /// <param name="take">Takes the lock, or returns null if the lock is not free.</param>
-    public async Task<T?> LockAsync<T>(string name, Func<ConsulLease, Task<T?>> take, CancellationToken cancellationToken)
-        where T : class
-    {
-        var lease = await RunAsync(() => ConsulLease.OfCommandAsync(client, name, time, cancellationToken), cancellationToken);
-        T? taken = null;
-        try
-        {
-            return taken = await take(lease);
-        }
-        finally
-        {
-            if (taken is null)
-            {
-                await lease.DisposeAsync();
-            }
-        }
-    }
-
     /// <summary>Finds out whether the token may write a key, by a write with an index that no key has.</summary>
     /// <exception cref="MoveException">It may not. The message names the rule.</exception>
     public async Task RequireRightAsync(string folder, string name, CancellationToken stop)

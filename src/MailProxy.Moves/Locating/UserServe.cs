@@ -4,8 +4,8 @@ namespace MailProxy.Moves.Locating;
 internal sealed class UserServe(MoveContext context, CommandReport report)
 {
     /// <param name="despiteSilence">True to go on although another store did not answer.</param>
-    /// <returns>The exit code.</returns>
-    public async Task<int> RunAsync(string name, string store, bool despiteSilence, CancellationToken stop)
+    /// <returns>True if all that was asked for is done.</returns>
+    public async Task<bool> RunAsync(string name, string store, bool despiteSilence, CancellationToken stop)
     {
         await context.StartAsync(stop);
         var user = (await context.FindUserAsync(name, stop)).Name;
@@ -32,7 +32,7 @@ internal sealed class UserServe(MoveContext context, CommandReport report)
             .. after.Notes ?? [],
         ];
         report.Tell(string.Join("\n  ", lines), after with { Pinned = before.Route == store ? null : store });
-        return 0;
+        return true;
     }
 
     // Serving an old or empty copy beside the live mailbox would hide the user's mail.

@@ -92,8 +92,8 @@ internal sealed class PurgeReport(MoveOutput output, bool isDryRun, TimeProvider
         Tell(_sum.Failures > MostNamed ? TextOf(failure) : $"{PrintableText.Of(failure.Failed)} at {failure.Store}: failed, see below.", failure);
     }
 
-    /// <returns>The exit code.</returns>
-    public int End(IReadOnlyList<string> remarks)
+    /// <returns>True if all that was asked for is done.</returns>
+    public bool End(IReadOnlyList<string> remarks)
     {
         List<string> lines = [Total()];
         if (_sum.TooYoung > 0)
@@ -107,7 +107,7 @@ internal sealed class PurgeReport(MoveOutput output, bool isDryRun, TimeProvider
         }
 
         Tell(string.Join('\n', [.. lines, .. _sum.Failed.Select(TextOf), .. remarks]), _sum with { Remarks = remarks });
-        return _sum.Done ? 0 : 1;
+        return _sum.Done;
     }
 
     private static string TextOf(PurgeFailure failure) =>

@@ -9,8 +9,8 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
     private readonly UserPurge _purge = new(context, report.CopierOutput);
 
     /// <param name="from">Null for every store but the user's.</param>
-    /// <returns>The exit code.</returns>
-    public async Task<int> OfUserAsync(string name, string? from, CancellationToken stop)
+    /// <returns>True if all that was asked for is done.</returns>
+    public async Task<bool> OfUserAsync(string name, string? from, CancellationToken stop)
     {
         await StartAsync(stop);
         var user = (await context.FindUserAsync(name, stop)).Name;
@@ -38,8 +38,8 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
 
     /// <param name="age">Zero for all copies, also those of unknown age.</param>
     /// <param name="file">A file with the only users to look at, or null.</param>
-    /// <returns>The exit code.</returns>
-    public async Task<int> OfStoreAsync(string store, TimeSpan age, string? file, int parallel, CancellationToken stop)
+    /// <returns>True if all that was asked for is done.</returns>
+    public async Task<bool> OfStoreAsync(string store, TimeSpan age, string? file, int parallel, CancellationToken stop)
     {
         await StartAsync(stop);
         var node = context.RequireOldStore(store);

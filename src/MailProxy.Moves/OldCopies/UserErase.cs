@@ -8,8 +8,8 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
     private readonly List<ErasedCopy> _erased = [];
     private readonly List<string> _problems = [];
 
-    /// <returns>The exit code.</returns>
-    public async Task<int> RunAsync(string name, CancellationToken stop)
+    /// <returns>True if all that was asked for is done.</returns>
+    public async Task<bool> RunAsync(string name, CancellationToken stop)
     {
         await context.StartAsync(stop);
 
@@ -42,7 +42,7 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
             .. _problems.Select(problem => $"  not done: {problem}"),
         ];
         report.Tell(string.Join('\n', lines), end);
-        return end.Done ? 0 : 1;
+        return end.Done;
     }
 
     private async Task RequireClosedAsync(string user, CancellationToken stop)

@@ -1,6 +1,6 @@
 namespace MailProxy.Moves.OldCopies;
 
-/// <summary>Runs <c>user merge</c> and <c>set-aside restore</c>, which add what the live mailbox lacks. Each returns the exit code.</summary>
+/// <summary>Runs <c>user merge</c> and <c>set-aside restore</c>, which add what the live mailbox lacks. Each returns true if it is done.</summary>
 /// <param name="typedOldName">The name under which a renamed user had the mail, or null.</param>
 internal sealed class UserMerge(MoveContext context, string? typedOldName, CommandReport report)
 {
@@ -9,12 +9,12 @@ internal sealed class UserMerge(MoveContext context, string? typedOldName, Comma
     private readonly List<string> _problems = [];
     private string? _oldName;
 
-    public Task<int> MergeAsync(string name, string from, bool all, CancellationToken stop) =>
+    public Task<bool> MergeAsync(string name, string from, bool all, CancellationToken stop) =>
         RunAsync(name, live => MergeAsync(live, from, all, stop), stop);
 
     /// <param name="named">The name or path of one file, or null for all files of the user.</param>
     /// <param name="mayReadAnyFile">False if only listed files may be read, as for a client of the admin API.</param>
-    public Task<int> RestoreAsync(string name, string? named, bool mayReadAnyFile, CancellationToken stop) =>
+    public Task<bool> RestoreAsync(string name, string? named, bool mayReadAnyFile, CancellationToken stop) =>
         RunAsync(name, live => RestoreAsync(live, name, named, mayReadAnyFile, stop), stop);
 
     private static string PlaceOf(SetAsideFile file) => PrintableText.Of($"{file.Machine}:{file.Path}", int.MaxValue);
@@ -38,7 +38,7 @@ internal sealed class UserMerge(MoveContext context, string? typedOldName, Comma
             '\n', [$"There is no set-aside file '{PrintableText.Of(named)}'. To list all: mailproxy set-aside", .. search.NotAsked]));
     }
 
-    private async Task<int> RunAsync(string name, Func<LiveMailbox, Task> add, CancellationToken stop)
+    private async Task<bool> RunAsync(string name, Func<LiveMailbox, Task> add, CancellationToken stop)
     {
         await context.StartAsync(stop);
         var user = (await context.FindUserAsync(name, stop)).Name;
@@ -58,7 +58,7 @@ internal sealed class UserMerge(MoveContext context, string? typedOldName, Comma
             .. _problems.Select(problem => $"  not done: {problem}"),
         ];
         report.Tell(string.Join('\n', lines), end);
-        return end.Done ? 0 : 1;
+        return end.Done;
     }
 
     private Task<ConsulLease> TakeLockAsync(string user, CancellationToken stop) =>

@@ -23,3 +23,14 @@ public interface INodeConfig
     /// <summary>Returns what a node warns of when it reads a valid configuration. It watches its certificates by itself.</summary>
     IEnumerable<string> Review() => [];
 }
+
+public static class NodeConfigExtensions
+{
+    public static void LogWarnings(this INodeConfig config, ILogger logger)
+    {
+        foreach (var warning in config.Warnings)
+        {
+            logger.LogWarning("Check the configuration: {Warning}", warning);
+        }
+    }
+}

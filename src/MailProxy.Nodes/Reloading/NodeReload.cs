@@ -84,6 +84,7 @@ public abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSour
 
         // Waits for a running reload. The semaphore is never released, so that no other reload can begin.
         await _turn.WaitAsync();
+        GC.SuppressFinalize(this);
     }
 
     private async Task<AdminReload> ReadAsync(ConfigSource<TConfig> from, bool isAsked)
@@ -107,21 +108,13 @@ public abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSour
         var problems = applied.Length == 0 && !isAsked ? [] : await ApplyAsync(next, applied);
         if (!next.Warnings.SequenceEqual(_running.Warnings))
         {
-            TellWarnings(next, logger);
+            next.LogWarnings(logger);
         }
 
         (_running, _late) = (next, late);
         _notice = problems.Count == 0 ? null : $"not all of '{from.File}' is in use: {string.Join("; ", problems)}";
         Log(applied, late);
         return Told(applied, late, problems) with { Warnings = [.. next.Warnings] };
-    }
-
-    public static void TellWarnings(TConfig config, ILogger logger)
-    {
-        foreach (var warning in config.Warnings)
-        {
-            logger.LogWarning("Check the configuration: {Warning}", warning);
-        }
     }
 
     protected static bool IsIn(string section, string[] changed) => Array.Exists(changed, path => SettingNames.IsAtOrBelow(path, section));

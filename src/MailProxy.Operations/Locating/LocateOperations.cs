@@ -49,7 +49,7 @@ internal static class LocateOperations
         }
     }
 
-    private static async Task<int> LocateAsync(MoveContext context, LocateRequest request, CommandReport report, OperationCall call)
+    private static async Task<bool> LocateAsync(MoveContext context, LocateRequest request, CommandReport report, OperationCall call)
     {
         var stop = call.Stop;
         await context.StartAsync(stop);
@@ -61,7 +61,7 @@ internal static class LocateOperations
         {
             var location = await locator.LocateTypedAsync(name, request.Pin, stop);
             report.Tell(LocationText.Of(location), location);
-            return location.Verdict == LocateVerdict.Right ? 0 : 1;
+            return location.Verdict == LocateVerdict.Right;
         }
 
         var options = new SearchOptions(request.Pin, request.Rate, request.AcceptLoss);
@@ -77,6 +77,6 @@ internal static class LocateOperations
         }
 
         report.Tell(LocationText.InBrief(end), end);
-        return end.Done ? 0 : 1;
+        return end.Done;
     }
 }

@@ -55,7 +55,7 @@ internal static class MoveOperations
     private static Task<Ended> MoveSlotsAsync(OperationCall call, SlotRequest slots, BulkMoveRequest request) =>
         MoveManyAsync(call, (context, report, stop) => new SlotRebalance(context, slots, request, report).RunAsync(call.Stop, stop));
 
-    private static async Task<Ended> MoveManyAsync(OperationCall call, Func<MoveContext, BulkMoveReport, CancellationToken, Task<int>> run)
+    private static async Task<Ended> MoveManyAsync(OperationCall call, Func<MoveContext, BulkMoveReport, CancellationToken, Task<bool>> run)
     {
         var report = new BulkMoveReport(OutputOf(call), call.Cluster.Time);
 
@@ -80,21 +80,21 @@ internal static class MoveOperations
         }
     }
 
-    public static async Task<Ended> RunAsync(OperationCall call, CommandReport report, Func<MoveContext, Task<int>> run)
+    public static async Task<Ended> RunAsync(OperationCall call, CommandReport report, Func<MoveContext, Task<bool>> run)
     {
         try
         {
             await using var context = call.Cluster.OpenMoves(call.Operator, call.Unattended);
             context.SetAside.Note = call.SetAside.Add;
-            var exit = await run(context);
+            var isDone = await run(context);
 
             // A move counts as done although its purge has failed, but not if that has harmed a live mailbox.
-            if (context.Saved.Alarm is { } alarm && exit == 0)
+            if (context.Saved.Alarm is { } alarm && isDone)
             {
                 throw new MoveException(alarm);
             }
 
-            return new(exit == 0);
+            return new(isDone);
         }
         catch (Exception exception) when (IsRefusal(exception))
         {
@@ -103,7 +103,7 @@ internal static class MoveOperations
         }
     }
 
-    private static async Task<int> MoveAsync(OperationCall call, UserMove move, MoveRequest request, MoveReport report)
+    private static async Task<bool> MoveAsync(OperationCall call, UserMove move, MoveRequest request, MoveReport report)
     {
         string problem;
         try
@@ -113,7 +113,7 @@ internal static class MoveOperations
         catch (MoveException exception) when (exception.IsAboutStaleRecord)
         {
             report.Problem(exception.Message);
-            return 1;
+            return false;
         }
         catch (MoveException exception)
         {
@@ -130,7 +130,7 @@ internal static class MoveOperations
             await ExplainAsync(move, request.User, report, call.Cluster.Time);
         }
 
-        return 1;
+        return false;
     }
 
     private static async Task ExplainAsync(UserMove move, string user, MoveReport report, TimeProvider time)

@@ -48,20 +48,20 @@ internal static class OldCopyOperations
         return new([.. files.Select(found => found.File)], search.NotAsked);
     }
 
-    private static Task<Ended> PurgeAsync(OperationCall call, bool isDryRun, Func<PurgeRun, Task<int>> run)
+    private static Task<Ended> PurgeAsync(OperationCall call, bool isDryRun, Func<PurgeRun, Task<bool>> run)
     {
         var report = new PurgeReport(MoveOperations.OutputOf(call), isDryRun, call.Cluster.Time);
         return RunAsync(call, report, context => run(new(context, isDryRun, report)));
     }
 
-    private static Task<Ended> AddAsync(OperationCall call, string? oldName, Func<UserMerge, Task<int>> run)
+    private static Task<Ended> AddAsync(OperationCall call, string? oldName, Func<UserMerge, Task<bool>> run)
     {
         var report = new MoveReport(MoveOperations.OutputOf(call));
         return RunAsync(call, report, context => run(new(context, oldName, report)));
     }
 
     /// <summary>Runs a command that may be interrupted and repeated.</summary>
-    public static async Task<Ended> RunAsync(OperationCall call, CommandReport report, Func<MoveContext, Task<int>> run)
+    public static async Task<Ended> RunAsync(OperationCall call, CommandReport report, Func<MoveContext, Task<bool>> run)
     {
         try
         {

@@ -2,7 +2,7 @@ namespace MailProxy.Proxy.Attempts;
 
 /// <summary>
 /// Passes a record on as evidence for or against a server that has users of its own. Only the server's own faults count, so no
-/// client can bring a failover about (docs/develop/failover.md).
+/// client can bring a failover about (docs/rules-failover.md).
 /// </summary>
 internal static class FailoverPolicy
 {

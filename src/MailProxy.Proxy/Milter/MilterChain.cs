@@ -90,7 +90,7 @@ internal sealed class MilterChain : IAsyncDisposable
             try
             {
                 using var wait = BeginWait(server);
-                var milter = await MilterSession.OpenAsync(server, _facts, _services.MilterDialer, _services.Time);
+                var milter = await MilterSession.OpenAsync(server, _facts, _services.Time);
                 _milters.Add(milter);
                 refusal = Note(milter, "MAIL", await MilterEnvelope.TellAsync(milter, envelope, []));
             }
@@ -256,7 +256,7 @@ internal sealed class MilterChain : IAsyncDisposable
             MilterSession? milter = null;
             try
             {
-                milter = await MilterSession.OpenAsync(server, _facts, _services.MilterDialer, _services.Time, budget);
+                milter = await MilterSession.OpenAsync(server, _facts, _services.Time, budget);
                 _milters.Add(milter);
                 if (await MilterEnvelope.TellAsync(milter, _envelope!, recipients) != MilterVerdict.GoOn)
                 {

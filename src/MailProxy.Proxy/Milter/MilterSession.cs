@@ -40,14 +40,14 @@ internal sealed class MilterSession : IAsyncDisposable
 
     /// <summary>Connects to a milter, and negotiates which steps and changes it wants.</summary>
     public static async ValueTask<MilterSession> OpenAsync(
-        MilterServerOptions options, MilterFacts facts, IMilterDialer dialer, TimeProvider time, MilterBudget? budget = null)
+        MilterServerOptions options, MilterFacts facts, TimeProvider time, MilterBudget? budget = null)
     {
         using var deadline = new CancellationTokenSource(options.ConnectTimeout, time);
         Stream stream;
         try
         {
             options.TryParse(out var endPoint);
-            stream = await dialer.ConnectAsync(endPoint, deadline.Token);
+            stream = await MilterDialer.ConnectAsync(endPoint, deadline.Token);
         }
         catch (Exception exception) when (MilterConnection.IsNetworkError(exception))
         {

@@ -47,6 +47,4 @@ internal sealed record RelayServices : SessionServices
 
     /// <summary>Limits the fates that are told of a flood. <see cref="SessionServices.Refusals"/> logs how many are left out.</summary>
     public RefusalPace Strangers { get; }
-
-    public IMilterDialer MilterDialer { get; } = new SocketMilterDialer();
 }

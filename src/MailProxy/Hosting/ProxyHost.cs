@@ -179,7 +179,7 @@ internal sealed class ProxyHost : INode
 
     private async Task StartAsync(bool ownsProcess, CancellationToken cancellationToken)
     {
-        ProxyReload.TellWarnings(_config, _core.Logger);
+        _config.LogWarnings(_core.Logger);
 
         // If a port is in use, the operator should learn this before the warm-up, which takes seconds.
         SocketActivation.RequireUsed(_core.Given, _config, _core.Transport);

@@ -41,7 +41,7 @@ internal sealed class DrainRig(RunningCluster consul) : IAsyncDisposable
         }
     }
 
-    public Task<int> DrainAsync(string store, string to, CancellationToken finish = default) => Cluster.DrainAsync(store, [to], _lines.Enqueue, finish);
+    public Task<bool> DrainAsync(string store, string to, CancellationToken finish = default) => Cluster.DrainAsync(store, [to], _lines.Enqueue, finish);
 
     public async Task<IReadOnlyList<RetiringPin>> PruneAsync(bool writes = false, bool isDryRun = false)
     {

@@ -23,14 +23,14 @@ public sealed class LargeDrainTests
             return goOn.Task;
         };
 
-        Task<int>[] drains = [rig.DrainAsync("s1", "s3"), rig.DrainAsync("s2", "s4")];
+        Task<bool>[] drains = [rig.DrainAsync("s1", "s3"), rig.DrainAsync("s2", "s4")];
         await Eventually.TrueAsync(() => begun.Count == 2 || drains.Any(drain => drain.IsCompleted), () => rig.Output);
         Assert.All(drains, drain => Assert.False(drain.IsCompleted, $"{drain.Exception}\n{rig.Output}"));
         Assert.Contains("side by side if neither", (await Assert.ThrowsAsync<MoveException>(() => rig.DrainAsync("s3", "s4"))).Message, StringComparison.Ordinal);
         Assert.Contains("is moving many users", (await Assert.ThrowsAsync<MoveException>(() => rig.PruneAsync())).Message, StringComparison.Ordinal);
         goOn.SetResult();
 
-        Assert.All(await Task.WhenAll(drains), exit => Assert.True(exit == 0, rig.Output));
+        Assert.All(await Task.WhenAll(drains), isDone => Assert.True(isDone, rig.Output));
         Assert.Empty(await rig.PinsAsync());
         Assert.Equal([("s3", 71), ("s4", 70)], rig.Cluster.Directory.Homes.Values.CountBy(home => home).Select(one => (one.Key, one.Value)).Order());
         Assert.True(rig.RoutesAreRight());
@@ -44,7 +44,7 @@ public sealed class LargeDrainTests
         rig.AddHomes("s1", 3);
         rig.Cluster.Directory.Refusal = "read only";
 
-        Assert.Equal(0, await rig.DrainAsync("s1", "s2"));
+        Assert.True(await rig.DrainAsync("s1", "s2"));
 
         Assert.Contains("Pins that stay: 3. That of s1-0@example.org: read only.", rig.Output, StringComparison.Ordinal);
         Assert.True(rig.RoutesAreRight());
@@ -73,7 +73,7 @@ public sealed class LargeDrainTests
         await Eventually.TrueAsync(() => rig.Output.Contains("waiting for its lock", StringComparison.Ordinal), () => rig.Output);
         goOn.SetResult();
 
-        Assert.Equal((0, 1), (await first, await second));
+        Assert.Equal((true, false), (await first, await second));
         Assert.Contains("names s2 now, and no longer s1", rig.Output, StringComparison.Ordinal);
     }
 
@@ -87,7 +87,7 @@ public sealed class LargeDrainTests
         await rig.Consul.PutAsync("mailproxy/users/S1-1@example.org", "s1");
         await rig.Consul.PutAsync("mailproxy/users/new@example.org", "s1");
 
-        Assert.True(await rig.DrainAsync("s1", "s2") == 0, rig.Output);
+        Assert.True(await rig.DrainAsync("s1", "s2"), rig.Output);
 
         Assert.Equal(["s2", "s2"], rig.Cluster.Stores.Mail.Values);
         await Eventually.TrueAsync(rig.RoutesAreRight);
@@ -130,7 +130,7 @@ public sealed class LargeDrainTests
         using var finish = new CancellationTokenSource();
         rig.Cluster.Stores.Arrived = _ => rig.Output.Contains("users follow", StringComparison.Ordinal) ? finish.CancelAsync() : Task.CompletedTask;
 
-        Assert.Equal(1, await rig.DrainAsync("s1", "s2", finish.Token));
+        Assert.False(await rig.DrainAsync("s1", "s2", finish.Token));
 
         Assert.Contains("the 4 slots are first split into 16", rig.Output, StringComparison.Ordinal);
         Assert.Contains("users go ahead", rig.Output, StringComparison.Ordinal);

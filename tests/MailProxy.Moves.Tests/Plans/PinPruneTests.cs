@@ -94,7 +94,7 @@ public sealed class PinPruneTests
         rig.AddHomes("s1", 2);
         await rig.Consul.PutAsync("mailproxy/proxies/.copies/resting", "1");
 
-        Assert.Equal(0, await rig.DrainAsync("s1", "s2"));
+        Assert.True(await rig.DrainAsync("s1", "s2"));
 
         Assert.Contains("Pins that stay: 2", rig.Output, StringComparison.Ordinal);
         Assert.Equal(["s2", "s2"], rig.Cluster.Directory.Homes.Values);

@@ -4,14 +4,14 @@ using static MailProxy.Moves.ForeignStores.Clients.ImapClient;
 
 namespace MailProxy.Moves.ForeignStores.Clients;
 
-/// <summary>Reads a user's folders at any IMAP store, for the check before a copy command.</summary>
-internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailReader
+/// <summary>Reads a user's folders at any IMAP store, for the check before a copy command. No method changes a message.</summary>
+internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IAsyncDisposable
 {
     // A message's first octets have its newest Received lines, which differ for each delivery. Reading whole messages would take as long as a copy.
     private const int DigestOctets = 2_048;
 
     /// <summary>Takes over a connection after its login.</summary>
-    public static async Task<IMailReader> OpenAsync(ImapClient imap, CancellationToken cancellationToken)
+    public static async Task<ImapMailReader> OpenAsync(ImapClient imap, CancellationToken cancellationToken)
     {
         try
         {
@@ -26,6 +26,7 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
         }
     }
 
+    /// <summary>Lists the user's own folders that can have messages. Shared folders are left out.</summary>
     public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellationToken)
     {
         var (spaces, listed) = await new ImapSession(imap).ReadNamesAsync(cancellationToken);
@@ -42,6 +43,7 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
         ];
     }
 
+    /// <summary>Returns null if the folder is gone.</summary>
     public async Task<MailFolder?> ReadAsync(string folder, CancellationToken cancellationToken)
     {
         // UIDNEXT is read before the messages. So a UID below it that the list lacks was expunged, and is not just too new.
@@ -77,6 +79,10 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
 
     // Dovecot always lists INBOX, and STATUS, EXAMINE and NOTIFY create it. But it adds \Subscribed to the line (RFC 5258 3.2) only if the INBOX is on disk.
     // Every other answer counts as an INBOX that exists, because the caller then reads it.
+    /// <summary>
+    /// True if the store lists an INBOX that it would create only when somebody reads it. To find out, this method may subscribe to INBOX.
+    /// </summary>
+    /// <param name="keepSubscription">Asked after such a subscription. If it returns false, the subscription is ended.</param>
     public async Task<bool> LacksInboxAsync(Func<Task<bool>> keepSubscription, CancellationToken cancellationToken)
     {
         if (!isDovecot)
@@ -111,3 +117,8 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
 
     public ValueTask DisposeAsync() => imap.DisposeAsync();
 }
+
+/// <param name="Name">The name as the store sends it, with one character for each octet.</param>
+/// <param name="Guid">Dovecot's id of the folder, which its copies keep. Null at other stores.</param>
+/// <param name="Messages">A digest of each message, by UID. It covers the size and the first octets.</param>
+internal sealed record MailFolder(string Name, uint UidValidity, uint UidNext, string? Guid, IReadOnlyDictionary<uint, UInt128> Messages);

@@ -51,6 +51,6 @@ internal sealed class StoreLogins(
         }
     }
 
-    public async Task<IMailReader> OpenReaderAsync(StoreNode store, string user, CancellationToken cancellationToken) =>
+    public async Task<ImapMailReader> OpenReaderAsync(StoreNode store, string user, CancellationToken cancellationToken) =>
         await ImapMailReader.OpenAsync(new ImapClient(await LogInAsync(store, MailProtocol.Imap, user, cancellationToken)), cancellationToken);
 }

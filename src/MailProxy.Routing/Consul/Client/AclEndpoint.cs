@@ -3,8 +3,9 @@ using MailProxy.Routing.Consul.Setup;
 namespace MailProxy.Routing.Consul.Client;
 
 /// <summary>Consul's HTTP endpoints for access control.</summary>
-internal sealed class AclEndpoint(ConsulHttp http) : IConsulAcl
+public sealed class AclEndpoint(ConsulHttp http)
 {
+    /// <summary>Returns the rules that the client's token lacks, or null if this Consul does not tell. Changes nothing.</summary>
     public async Task<IReadOnlyList<ConsulRule>?> FindMissingAsync(IReadOnlyList<ConsulRule> rules, CancellationToken stop)
     {
         // Consul's own web page asks in this way, for up to 64 rights. The answer is 401 if access control is off.
@@ -20,6 +21,7 @@ internal sealed class AclEndpoint(ConsulHttp http) : IConsulAcl
         return [.. rules.Where((_, index) => answers.ElementAtOrDefault(index)?.Allow != true)];
     }
 
+    /// <summary>Makes the policy, or gives it these rules. Returns false if it had them.</summary>
     public async Task<bool> WritePolicyAsync(ConsulPolicy policy, CancellationToken stop)
     {
         var reply = await http.ReadAsync($"acl/policy/name/{policy.Name}", "", default, stop);
@@ -37,6 +39,7 @@ internal sealed class AclEndpoint(ConsulHttp http) : IConsulAcl
         return true;
     }
 
+    /// <summary>Returns the description of each token, by its accessor.</summary>
     public async Task<IReadOnlyDictionary<string, string>> ListTokensAsync(CancellationToken stop)
     {
         var reply = await http.ReadAsync("acl/tokens", "", new(Consistent: true), stop);
@@ -55,3 +58,10 @@ internal sealed class AclEndpoint(ConsulHttp http) : IConsulAcl
 }
 
 internal sealed record AclRight(string Resource, string? Segment, string Access, bool? Allow = null);
+
+/// <param name="AccessorId">The token's public name, a UUID.</param>
+public sealed record AclToken(
+    [property: JsonPropertyName("AccessorID")] string AccessorId, [property: JsonPropertyName("SecretID")] string? SecretId,
+    string Description, IReadOnlyList<AclPolicy>? Policies = null);
+
+public sealed record AclPolicy(string Name, string? Rules = null, [property: JsonPropertyName("ID")] string? Id = null);

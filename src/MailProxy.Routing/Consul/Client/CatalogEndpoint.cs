@@ -1,8 +1,9 @@
 namespace MailProxy.Routing.Consul.Client;
 
 /// <summary>Consul's HTTP endpoint <c>/v1/catalog</c>.</summary>
-internal sealed class CatalogEndpoint(ConsulHttp http) : IConsulCatalog
+public sealed class CatalogEndpoint(ConsulHttp http)
 {
+    /// <summary>Registers an instance of a service, and its node. An agent on that node would undo this.</summary>
     public async Task RegisterAsync(string service, ServiceHealth server, CancellationToken stop)
     {
         var own = server.Service;
@@ -12,6 +13,7 @@ internal sealed class CatalogEndpoint(ConsulHttp http) : IConsulCatalog
         (await http.SendAsync(HttpMethod.Put, "catalog/register", "", body, stop)).Require();
     }
 
+    /// <summary>Removes an instance of a service. Its node stays.</summary>
     public async Task DeregisterAsync(string node, string serviceId, CancellationToken stop)
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(new(node, serviceId), SetupJson.Default.CatalogRemoval);

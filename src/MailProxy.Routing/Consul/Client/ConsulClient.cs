@@ -29,17 +29,17 @@ public sealed class ConsulClient : IConsulClient
 
     public IConsulHealth Health { get; }
 
-    public IConsulAgent Agent { get; }
+    public AgentEndpoint Agent { get; }
 
-    public IConsulSession Session { get; }
+    public SessionEndpoint Session { get; }
 
     public IConsulTxn Txn { get; }
 
-    public IConsulStatus Status { get; }
+    public StatusEndpoint Status { get; }
 
-    public IConsulAcl Acl { get; }
+    public AclEndpoint Acl { get; }
 
-    public IConsulCatalog Catalog { get; }
+    public CatalogEndpoint Catalog { get; }
 
     public Task RestartQueriesAsync() => _http.RestartQueriesAsync();
 

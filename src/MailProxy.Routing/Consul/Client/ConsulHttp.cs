@@ -3,7 +3,7 @@ using System.Net.Http.Headers;
 namespace MailProxy.Routing.Consul.Client;
 
 /// <summary>Sends requests to Consul and reads the answers. The handler adds the token and the limits.</summary>
-internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress address, TimeProvider time) : IDisposable
+public sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress address, TimeProvider time) : IDisposable
 {
     private readonly HttpClient _http = new(handler) { BaseAddress = address.BaseUri, Timeout = Timeout.InfiniteTimeSpan };
 
@@ -12,13 +12,13 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
 
     private CancellationTokenSource _restart = new();
 
-    public string Address { get; } = address.ToString();
+    internal string Address { get; } = address.ToString();
 
     /// <summary>Sends a read request, which may wait until the data changes.</summary>
     /// <param name="path">The path below <c>/v1/</c>, percent-encoded and without parameters.</param>
     /// <param name="flags">The parameters of this endpoint, e.g. <c>recurse</c>.</param>
     /// <param name="query">The required freshness of the data, and the longest time to wait for a change.</param>
-    public async Task<ConsulReply> ReadAsync(string path, string flags, ConsulQuery query, CancellationToken cancellationToken)
+    internal async Task<ConsulReply> ReadAsync(string path, string flags, ConsulQuery query, CancellationToken cancellationToken)
     {
         if (query.Index == 0 || query.Wait <= ShortestWait)
         {
@@ -42,7 +42,7 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
     }
 
     /// <summary>Sends the blocking queries that are under way again. Their callers notice nothing.</summary>
-    public Task RestartQueriesAsync() => Interlocked.Exchange(ref _restart, new()).CancelAsync();
+    internal Task RestartQueriesAsync() => Interlocked.Exchange(ref _restart, new()).CancelAsync();
 
     private Task<ConsulReply> ReadOnceAsync(string path, string flags, ConsulQuery query, CancellationToken cancellationToken)
     {
@@ -77,7 +77,7 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
     }
 
     /// <summary>Sends a write request, or a read request that does not wait for a change.</summary>
-    public Task<ConsulReply> SendAsync(HttpMethod method, string path, string parameters, ReadOnlyMemory<byte>? body, CancellationToken cancellationToken) =>
+    internal Task<ConsulReply> SendAsync(HttpMethod method, string path, string parameters, ReadOnlyMemory<byte>? body, CancellationToken cancellationToken) =>
         SendAsync(method, path, parameters, body, isIndexOnly: false, cancellationToken);
 
     private async Task<ConsulReply> SendAsync(

@@ -12,17 +12,17 @@ public interface IConsulClient : IDisposable
 
     IConsulHealth Health { get; }
 
-    IConsulAgent Agent { get; }
+    AgentEndpoint Agent { get; }
 
-    IConsulSession Session { get; }
+    SessionEndpoint Session { get; }
 
     IConsulTxn Txn { get; }
 
-    IConsulStatus Status { get; }
+    StatusEndpoint Status { get; }
 
-    IConsulAcl Acl { get; }
+    AclEndpoint Acl { get; }
 
-    IConsulCatalog Catalog { get; }
+    CatalogEndpoint Catalog { get; }
 
     /// <summary>Sends the blocking queries that are under way again. Their callers notice nothing.</summary>
     Task RestartQueriesAsync();

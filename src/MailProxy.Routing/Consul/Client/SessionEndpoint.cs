@@ -1,8 +1,8 @@
 namespace MailProxy.Routing.Consul.Client;
 
-/// <summary>Consul's HTTP endpoint <c>/v1/session</c>.</summary>
+/// <summary>Consul's sessions. A session can lock keys, and these locks end when the session ends.</summary>
 /// <param name="node">The setting <see cref="ConsulOptions.SessionNode"/>.</param>
-internal sealed class SessionEndpoint(ConsulHttp http, string node) : IConsulSession
+public sealed class SessionEndpoint(ConsulHttp http, string node)
 {
     public async Task<string> CreateAsync(SessionDefinition session, CancellationToken cancellationToken)
     {
@@ -26,12 +26,18 @@ internal sealed class SessionEndpoint(ConsulHttp http, string node) : IConsulSes
         }
     }
 
+    /// <summary>
+    /// Renews a session, or returns false if it is lost. Call this three times per TTL, e.g. every 5 s for a TTL of 15 s. If no renewal succeeds for a whole
+    /// TTL, the session must be treated as lost.
+    /// </summary>
     public async Task<bool> RenewAsync(string id, CancellationToken cancellationToken) =>
         (await http.SendAsync(HttpMethod.Put, "session/renew/" + ConsulKey.Escape(id), "", null, cancellationToken)).RequireOrNotFound() is not null;
 
+    /// <summary>Ends a session. The session's keys are unlocked or deleted, and cannot be locked again until the lock delay is over.</summary>
     public async Task DestroyAsync(string id, CancellationToken cancellationToken) =>
         (await http.SendAsync(HttpMethod.Put, "session/destroy/" + ConsulKey.Escape(id), "", null, cancellationToken)).Require();
 
+    /// <summary>Reads a session, or returns null if the session is lost.</summary>
     public async Task<SessionInfo?> InfoAsync(string id, CancellationToken cancellationToken)
     {
         var reply = await http.SendAsync(HttpMethod.Get, "session/info/" + ConsulKey.Escape(id), "", null, cancellationToken);

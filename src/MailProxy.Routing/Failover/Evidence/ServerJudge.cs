@@ -1,6 +1,6 @@
 namespace MailProxy.Routing.Failover.Evidence;
 
-/// <summary>Decides a server's condition from the evidence of all proxies. It only reads. docs/develop/failover.md has these rules as a table.</summary>
+/// <summary>Decides a server's condition from the evidence of all proxies. It only reads. docs/rules-failover.md has these rules as a table.</summary>
 internal sealed class ServerJudge(ServerObserver own, ClusterEvidence all, FailoverDelays delays, int severalUsers, TimeProvider time)
 {
     /// <summary>Returns null if the server keeps its users.</summary>

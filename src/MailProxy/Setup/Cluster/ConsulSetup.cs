@@ -56,7 +56,7 @@ internal sealed class ConsulSetup(ClusterFile cluster, TimeSpan patience, TextWr
         return new(accessor.ToString(), secret, $"{Mark}/{machine.Name}/{purpose}", [new(ConsulFiles.PolicyOf(machine, purpose).Name)]);
     }
 
-    private async Task WritePoliciesAsync(IConsulAcl acl, CancellationToken stop)
+    private async Task WritePoliciesAsync(AclEndpoint acl, CancellationToken stop)
     {
         var policies = cluster.Machines.SelectMany(ConsulFiles.PurposesOf, ConsulFiles.PolicyOf).DistinctBy(policy => policy.Name).ToList();
         var written = 0;
@@ -68,7 +68,7 @@ internal sealed class ConsulSetup(ClusterFile cluster, TimeSpan patience, TextWr
         report.WriteLine($"Policies: {written} written, {policies.Count - written} unchanged.");
     }
 
-    private async Task RevokeAsync(IConsulAcl acl, ILookup<string, string> unused, IReadOnlyList<string> revoked, CancellationToken stop)
+    private async Task RevokeAsync(AclEndpoint acl, ILookup<string, string> unused, IReadOnlyList<string> revoked, CancellationToken stop)
     {
         foreach (var tokens in unused)
         {

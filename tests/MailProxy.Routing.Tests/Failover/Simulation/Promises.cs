@@ -5,7 +5,7 @@ using static MailProxy.Routing.Tests.Failover.Simulation.ServerFault;
 
 namespace MailProxy.Routing.Tests.Failover.Simulation;
 
-/// <summary>Compares what the proxies do with the truth about a <see cref="Night"/>. docs/develop/failover.md has the promises.</summary>
+/// <summary>Compares what the proxies do with the truth about a <see cref="Night"/>. docs/rules-failover.md has the promises.</summary>
 internal sealed class Promises(Night night)
 {
     // A decision needs a moment to arrive. What a server does meanwhile cannot stop it.

@@ -16,15 +16,15 @@ internal sealed class SimulatedConsulClient(SimulatedConsul consul, SimulatedPro
 
     public IConsulTxn Txn => this;
 
-    public IConsulAgent Agent => throw new NotSupportedException();
+    public AgentEndpoint Agent => throw new NotSupportedException();
 
-    public IConsulSession Session => throw new NotSupportedException();
+    public SessionEndpoint Session => throw new NotSupportedException();
 
-    public IConsulStatus Status => throw new NotSupportedException();
+    public StatusEndpoint Status => throw new NotSupportedException();
 
-    public IConsulAcl Acl => throw new NotSupportedException();
+    public AclEndpoint Acl => throw new NotSupportedException();
 
-    public IConsulCatalog Catalog => throw new NotSupportedException();
+    public CatalogEndpoint Catalog => throw new NotSupportedException();
 
     public async Task<ConsulAnswer<KvPair?>> GetAsync(string key, ConsulQuery query, CancellationToken cancellationToken)
     {

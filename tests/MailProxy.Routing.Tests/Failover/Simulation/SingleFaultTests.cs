@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Routing.Tests.Failover.Simulation;
 
-/// <summary>Each rule of docs/develop/failover.md, on a simulated cluster with three proxies.</summary>
+/// <summary>Each rule of docs/rules-failover.md, on a simulated cluster with three proxies.</summary>
 public sealed class SingleFaultTests
 {
     private const double Long = 1000;

@@ -1,8 +1,9 @@
 namespace MailProxy.Proxy.Milter;
 
-internal sealed class SocketMilterDialer : IMilterDialer
+internal static class MilterDialer
 {
-    public async ValueTask<Stream> ConnectAsync(EndPoint endPoint, CancellationToken cancellationToken)
+    /// <summary>Connects by TCP or a UNIX socket, without TLS. Throws <see cref="IOException"/> or <see cref="SocketException"/> if that fails.</summary>
+    public static async ValueTask<Stream> ConnectAsync(EndPoint endPoint, CancellationToken cancellationToken)
     {
         if (endPoint is DnsEndPoint name)
         {
