@@ -124,6 +124,15 @@ nav:
           - HTTP and admin API: settings-http.md
           - Monitoring and logs: settings-monitoring.md
           - The reference store: settings-store.md
+          - For experts: settings-experts.md
+      - The exact rules:
+          - Logins and sessions: rules-sessions.md
+          - Mail: rules-mail.md
+          - Consul and routes: rules-consul.md
+          - Failover: rules-failover.md
+          - Moves and purges: rules-moves.md
+          - Status: rules-status.md
+          - The reference store: rules-store.md
       - admin-api.md
       - telemetry.md
       - telemetry-reference.md
@@ -136,15 +145,15 @@ nav:
   - Development:
       - repository/CONTRIBUTING.md
       - develop/architecture.md
+      - develop/proxy.md
       - develop/sessions.md
       - develop/relay.md
-      - develop/moves.md
       - develop/failover.md
       - develop/consul.md
-      - develop/store-recovery.md
+      - develop/moves.md
       - develop/mistakes.md
+      - develop/store.md
       - develop/two-sites.md
-      - develop/status.md
       - develop/symptoms.md
       - develop/decisions.md
       - repository/bench/README.md

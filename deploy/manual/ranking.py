@@ -8,7 +8,7 @@ from mkdocs.exceptions import PluginError
 from mkdocs.plugins import event_priority
 
 # These pages name nearly every word, and the search does not weigh a match by the length of its text.
-LESSER_PAGES = ("develop/", "repository/", "settings", "telemetry-reference", "commands", "problems", "runbooks", "glossary")
+LESSER_PAGES = ("develop/", "rules-", "repository/", "settings", "telemetry-reference", "commands", "problems", "runbooks", "glossary")
 LESSER_BOOST = 0.5
 
 

@@ -54,6 +54,29 @@ public sealed partial class DocumentationTests
         Offences.None(named.Where(name => !tests.Contains($" {name}(", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void No_page_of_the_manual_leads_into_the_developers_pages() => Offences.None(
+        from page in Directory.EnumerateFiles(Path.Combine(Repository.Root, "docs"), "*.md")
+        from Match link in Link().Matches(File.ReadAllText(page))
+        where link.Groups["target"].Value.StartsWith("develop/", StringComparison.Ordinal)
+        select $"{Repository.Relative(page)}: {link.Groups["target"].Value}");
+
+    [Fact]
+    public void The_files_of_each_flow_are_in_the_two_folders_of_its_row()
+    {
+        var section = File.ReadAllText(Path.Combine(Repository.Root, "docs/develop/architecture.md")).Split("\n## Flows\n")[1].Split("\n## ")[0];
+        string[][] rows = [.. section.Split('\n').Where(line => line.StartsWith("| [", StringComparison.Ordinal)).Select(line => line.Split('|'))];
+
+        Assert.Equal(6, rows.Length);
+        Offences.None(
+            from row in rows
+            from cells in row[2..^1].Chunk(2)
+            from file in cells[1].Split(',')
+            let path = $"src/MailProxy.{cells[0].Trim(' ', '`')}/{file.Trim(' ', '`')}"
+            where !File.Exists(Path.Combine(Repository.Root, path))
+            select path);
+    }
+
     [GeneratedRegex(@"\]\((?<target>[^)#:]+)(?:#[^)]*)?\)")]
     private static partial Regex Link();
 

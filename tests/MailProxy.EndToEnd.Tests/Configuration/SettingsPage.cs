@@ -14,6 +14,7 @@ internal sealed partial class SettingsPage
     private const string Notice = $"<!-- Written from the option types in src/. Change their summary comments, then run: {SettingsFilesTests.Command} -->\n";
     private const string TableHead = "\n| Name | Type | Default | Restart | What it does |\n|---|---|---|---|---|\n";
     private const string StorePage = "settings-store.md";
+    private const string ExpertsPage = "settings-experts.md";
 
     private static readonly (string File, string Subject, string[] Sections)[] ProxyPages =
     [
@@ -33,6 +34,14 @@ internal sealed partial class SettingsPage
         "Stores:MasterPasswordFile", "Stores:Tls:Authorities", "Submission:Mode", "Limits:MessageSize", "Log:Level",
     ];
 
+    // Whole sections, or the ends of settings' paths.
+    private static readonly string[] Tuning =
+    [
+        "Stores:Health", "Waiting", "Entries", "ShortestPause", "LongestPause", "Ldap:IdleLimit", "Limits:HalfClose", "Limits:RelayStall", "Limits:RelayPace",
+        "Relay:SenderPatience", "Watch:FaultPercent", "Watch:LeastFaults", "Watch:RefusedUsersPercent", "Consul:RequestTimeout", "Store:SyncThreads",
+        "Store:MaxIdleUsers", "Moves:PullConnections",
+    ];
+
     private readonly Dictionary<string, StringBuilder> _pages = [];
     private readonly Dictionary<string, Setting> _settings = [];
 
@@ -44,6 +53,8 @@ internal sealed partial class SettingsPage
     public static Dictionary<string, string> Write()
     {
         var writer = new SettingsPage();
+        writer.BeginPage(ExpertsPage, "Settings for experts");
+        writer.Add("\nThese settings only tune. Change one only if a measurement or a message of MailProxy leads you to it.\n");
         Setting[] ofProxy = [.. Setting.Of(typeof(ProxyConfig), needsRestart: false)];
         foreach (var (file, subject, sections) in ProxyPages)
         {
@@ -59,6 +70,7 @@ internal sealed partial class SettingsPage
         writer.BeginPage(StorePage, "Settings: the reference store");
         writer.AddSettings([.. Setting.Of(typeof(StoreConfig), needsRestart: false)], "");
         writer.AddOverview();
+        Assert.All(Tuning, name => Assert.Contains(writer._settings.Keys, path => IsAmong(path, name)));
         return writer._pages.ToDictionary(page => page.Key, page => page.Value.ToString());
     }
 
@@ -95,6 +107,7 @@ internal sealed partial class SettingsPage
         }
 
         Add($"| [the reference store]({StorePage}) | all sections of a store's file |\n");
+        Add($"| [for experts]({ExpertsPage}) | mere tuning, from all sections |\n");
         Add($"\n## What most sites set first\n{TableHead}");
         foreach (var path in FirstNeeded)
         {
@@ -108,15 +121,17 @@ internal sealed partial class SettingsPage
     private void AddSettings(Setting[] settings, string prefix)
     {
         Setting[] values = [.. settings.Where(setting => SectionOf(setting) is null)];
-        if (values.Length > 0)
+        Array.ForEach(values, setting => _settings.TryAdd(prefix + setting.Name, setting));
+        Setting[] tuning = [.. values.Where(setting => Array.Exists(Tuning, name => IsAmong(prefix + setting.Name, name)))];
+        AddTable([.. values.Except(tuning)]);
+        if (tuning.Length > 0)
         {
-            Add(TableHead);
-        }
-
-        foreach (var setting in values)
-        {
-            _settings.TryAdd(prefix + setting.Name, setting);
-            AddRow(setting.Name, setting);
+            var (section, page) = (prefix.TrimEnd(':'), _file);
+            Add($"\n[For experts]({ExpertsPage}#{AnchorOf(section)}): {string.Join(", ", tuning.Select(setting => $"`{setting.Name}`"))}.\n");
+            _file = ExpertsPage;
+            Add($"\n## {section}\n");
+            AddTable(tuning);
+            _file = page;
         }
 
         foreach (var setting in settings.Except(values))
@@ -137,6 +152,17 @@ internal sealed partial class SettingsPage
             AddSettings([.. Setting.Of(type, setting.NeedsRestart)], path + ":");
         }
     }
+
+    private void AddTable(Setting[] settings)
+    {
+        if (settings.Length > 0)
+        {
+            Add(TableHead);
+            Array.ForEach(settings, setting => AddRow(setting.Name, setting));
+        }
+    }
+
+    private static bool IsAmong(string path, string name) => $":{path}:".Contains($":{name}:", StringComparison.Ordinal);
 
     private static string AnchorOf(string path) => path.Replace(":", "", StringComparison.Ordinal).ToLowerInvariant();
 
