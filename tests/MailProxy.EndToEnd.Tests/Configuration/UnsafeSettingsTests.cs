@@ -78,6 +78,30 @@ public sealed class UnsafeSettingsTests : IDisposable
         Assert.Empty(ErrorsOf($"{settings} {remedy}"));
     }
 
+    [Fact]
+    public void Each_line_to_change_in_a_file_of_the_previous_release_is_named_at_once()
+    {
+        File.WriteAllText(_folder.File("old.json"), """
+            {
+              "Node": { "Name": ".proxy", "HostName": "mail.example.org" },
+              "Listeners": [ { "Protocol": "lmtp", "Port": 24, "Tls": "none" } ],
+              "Authentication": { "Mechanisms": [ "PLAIN", "SCRAM-SHA-256" ] },
+              "Directory": {
+                "Provider": "static",
+                "Static": { "Password": "{PLAIN}secret" }
+              },
+              "Routing": { "Mode": "static", "Stores": [ { "Id": "one", "Address": "192.0.2.1", "Ports": { "lmtp": 24 } } ] },
+              "Stores": { "Login": "password" }
+            }
+            """);
+
+        var errors = Assert.Throws<InvalidConfigurationException>(() => ConfigurationLoader.Load<ProxyConfig>(_folder.File("old.json"), [])).Errors;
+
+        Assert.Equal(
+            ["line 2, Node:Name", "line 3, Listeners:0:Address", "line 5, Directory:Challenge:KeyFile", "line 7, Directory:Static:Domains"],
+            errors.Select(error => error.Split(": ")[0]));
+    }
+
     private void AssertRefused(string settings, string setting, string words = "") => Assert.Contains(
         ErrorsOf(settings), error => error.Contains($"{setting}: ", StringComparison.Ordinal) && error.Contains(words, StringComparison.Ordinal));
 
