@@ -2,6 +2,7 @@ namespace MailProxy.Directory.Redis;
 
 /// <summary>
 /// A login attempt that is throttled by the counters that all nodes share in Redis. Redis gets only a few bits of the password's hash, and not the password.
+/// If <see cref="TakeTurnAsync"/> allows the attempt, the caller must call one of the other methods at its end. The methods never throw, and never wait long.
 /// </summary>
 /// <param name="keys">The keys, in the order in which <see cref="RedisThrottleScripts"/> lists them.</param>
 /// <param name="limits">The limits, in the order in which <see cref="RedisThrottleScripts"/> lists them.</param>
@@ -9,12 +10,13 @@ namespace MailProxy.Directory.Redis;
 /// <param name="weight">How much a wrong password adds to the failure count for this user at this IP address.</param>
 /// <param name="userGuess">Like <paramref name="guess"/>, but the same at all addresses of the user.</param>
 internal sealed class RedisAttempt(
-    RedisLink link, RedisKey[] keys, RedisValue[] limits, TimeProvider? clock, int guess, int userGuess, bool hasAddress, double weight) : ISharedAttempt
+    RedisLink link, RedisKey[] keys, RedisValue[] limits, TimeProvider? clock, int guess, int userGuess, bool hasAddress, double weight)
 {
     private bool _isKnown;
     private bool _isCounted;
     private bool _hasJoined;
 
+    /// <summary>Asks Redis whether the attempt is allowed, and how long it must wait.</summary>
     public async ValueTask<SharedTurn> TakeTurnAsync(bool isKnown, double chance)
     {
         _isKnown = isKnown;
@@ -33,6 +35,7 @@ internal sealed class RedisAttempt(
 
     public void CameIn() => link.Tell(RedisThrottleScripts.CameIn, keys, Values(0));
 
+    /// <summary>Reports that the attempt ended without a result, so it is not known whether the password is right.</summary>
     public void Ended() => link.Tell(RedisThrottleScripts.Ended, keys, Values(0));
 
     private RedisValue[] Values(double chance) =>
@@ -41,3 +44,8 @@ internal sealed class RedisAttempt(
         userGuess, _hasJoined,
     ];
 }
+
+/// <summary>Whether a login attempt may proceed, according to the shared counters in Redis.</summary>
+/// <param name="IsKnown">False if Redis cannot be reached. The node then decides by its own counts.</param>
+/// <param name="Refusal">The reason for a refusal, or None if the attempt is allowed after the wait.</param>
+internal readonly record struct SharedTurn(bool IsKnown, ThrottleRefusal Refusal = ThrottleRefusal.None, TimeSpan Wait = default);

@@ -52,5 +52,5 @@ public sealed class RedisCounts : IAsyncDisposable
         await _link.DisposeAsync();
     }
 
-    internal ISharedThrottle GuardFor(ThrottleOptions options, TimeProvider? clock = null) => new RedisThrottle(_link, _names, options, clock);
+    internal RedisThrottle GuardFor(ThrottleOptions options, TimeProvider? clock = null) => new RedisThrottle(_link, _names, options, clock);
 }

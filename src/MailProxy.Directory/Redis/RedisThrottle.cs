@@ -1,6 +1,7 @@
 namespace MailProxy.Directory.Redis;
 
-internal sealed class RedisThrottle : ISharedThrottle
+/// <summary>Counts wrong passwords for all nodes together, in Redis.</summary>
+internal sealed class RedisThrottle
 {
     private readonly RedisLink _link;
     private readonly RedisNames _names;
@@ -22,7 +23,10 @@ internal sealed class RedisThrottle : ISharedThrottle
         ];
     }
 
-    public ISharedAttempt Begin(VisitorKey key, bool hasAddress, ReadOnlyMemory<byte> guess, double weight)
+    /// <summary>Begins a login attempt, but does not ask Redis yet.</summary>
+    /// <param name="guess">The password. For SCRAM, CRAM-MD5 and APOP, which do not send the password, a value that is unique to this login.</param>
+    /// <param name="weight">How much a wrong password adds to the count for this user at this IP address.</param>
+    public RedisAttempt Begin(VisitorKey key, bool hasAddress, ReadOnlyMemory<byte> guess, double weight)
     {
         // User names are case-insensitive, as in the node's own counts without Redis.
         var (user, address) = (key.User.ToLowerInvariant(), hasAddress ? NameOf(key.Address) : "");

@@ -1,3 +1,5 @@
+using MailProxy.Directory.Redis;
+
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace MailProxy.Directory.Pipeline.Throttle;
 /// its limit, logins are checked one at a time, even if many arrive at once. The nodes can share their counts in Redis. If Redis cannot be reached, each node
 /// uses its own counts.
 /// </summary>
-internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, Random random, ISharedThrottle? shared = null)
+internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, Random random, RedisThrottle? shared = null)
 {
     // A wrong token is counted under a made-up name that begins with this character. No real user's name can contain the character.
     private const char TokenMark = '\u0001';

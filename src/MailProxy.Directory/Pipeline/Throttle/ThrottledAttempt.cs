@@ -1,3 +1,5 @@
+using MailProxy.Directory.Redis;
+
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>A login attempt, with all data that is needed to count a wrong password.</summary>
@@ -7,7 +9,7 @@ namespace MailProxy.Directory.Pipeline.Throttle;
 /// <param name="IsToken">True if the client sent a token. A wrong token must not delay the user, because it is not a guess at the user's password.</param>
 /// <param name="Shared">Counts this attempt in Redis, together with the attempts at other nodes. Null if this node uses only its own counts.</param>
 internal readonly record struct ThrottledAttempt(
-    VisitorKey Key, string User, ReadOnlyMemory<byte> Guess, bool HasAddress, double Weight, bool IsToken, ISharedAttempt? Shared)
+    VisitorKey Key, string User, ReadOnlyMemory<byte> Guess, bool HasAddress, double Weight, bool IsToken, RedisAttempt? Shared)
 {
     /// <summary>A hash of the password, used to detect concurrent attempts with the same password. The hash is valid only in this process.</summary>
     public int Mark { get; } = MarkOf(Guess.Span);

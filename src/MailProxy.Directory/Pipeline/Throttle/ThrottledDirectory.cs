@@ -1,8 +1,10 @@
+using MailProxy.Directory.Redis;
+
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>Slows down password guessing (see <see cref="LoginThrottle"/>). Logins are delayed even if the answer comes from the cache.</summary>
 internal sealed class ThrottledDirectory(
-    IDirectoryProvider directory, ThrottleOptions options, ILogger logger, TimeProvider time, Random random, ISharedThrottle? shared = null) :
+    IDirectoryProvider directory, ThrottleOptions options, ILogger logger, TimeProvider time, Random random, RedisThrottle? shared = null) :
         DelegatingDirectory(directory)
 {
     private readonly LoginThrottle _guard = new(options, time, random, shared);
