@@ -2,7 +2,6 @@ using MailProxy.Http.Health;
 using MailProxy.Http.Hosting;
 using MailProxy.Http.Metrics;
 using MailProxy.Http.Users;
-using MailProxy.Routing.Catalog;
 using Microsoft.AspNetCore.Connections;
 
 namespace MailProxy.Http;

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Serilog.Debugging;
 using Serilog.Parsing;
 
@@ -78,4 +79,18 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
 
         public string? Flush() => output.Flush();
     }
+}
+
+/// <summary>Metrics of the log. docs/telemetry.md lists them.</summary>
+internal sealed class LogMetrics : IDisposable
+{
+    private readonly Meter _meter = new("MailProxy.Log");
+    private readonly Counter<long> _dropped;
+
+    public LogMetrics() =>
+        _dropped = _meter.CreateCounter<long>("mailproxy.log.dropped", "{line}", "Log lines that were dropped, because standard output was blocked.");
+
+    public void Dropped() => _dropped.Add(1);
+
+    public void Dispose() => _meter.Dispose();
 }

@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Diagnostics.Metrics;
 using MailProxy.Directory;
 using MailProxy.Routing;

@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Security.Cryptography.X509Certificates;
 
 namespace MailProxy.Nodes;

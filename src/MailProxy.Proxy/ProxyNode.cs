@@ -1,7 +1,6 @@
 using MailProxy.Proxy.Accounts;
 using MailProxy.Proxy.Login;
 using MailProxy.Proxy.Login.Route;
-using MailProxy.Proxy.Pop3;
 using MailProxy.Proxy.SessionList;
 using MailProxy.Transport;
 

@@ -1,4 +1,3 @@
-using System.Collections;
 using MailProxy.Http.Metrics;
 using MailProxy.Logging;
 using MailProxy.Nodes.Configuration;

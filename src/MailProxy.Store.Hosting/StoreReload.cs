@@ -1,4 +1,3 @@
-using System.Collections;
 using MailProxy.Logging;
 using MailProxy.Nodes.Reloading;
 using MailProxy.Store.Access;

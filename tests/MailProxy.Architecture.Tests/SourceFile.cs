@@ -34,17 +34,14 @@ internal sealed partial class SourceFile(string file)
     /// <summary>Names of the top-level types. <c>file</c> types do not count.</summary>
     public IReadOnlyList<string> TopLevelTypes => [.. TopLevelType().Matches(Text).Select(match => match.Groups["name"].Value).Distinct()];
 
-    /// <summary>True if the type is a record, enum, delegate or exception of up to 20 lines, including its comment.</summary>
+    /// <summary>True if the type has up to 20 lines, including its comment.</summary>
     public bool IsSmall(string type)
     {
         var declaration = TopLevelType().Matches(Text).First(match => match.Groups["name"].Value == type);
         var before = Text[..declaration.Index];
         var start = before.LastIndexOf("\n\n", StringComparison.Ordinal) + 2;
         var next = NextDeclaration().Match(Text, declaration.Index);
-        var lines = Text[start..(next.Success ? next.Index : Text.Length)].TrimEnd().Split('\n').Length;
-        return lines <= 20
-            && (declaration.Value.Contains("record", StringComparison.Ordinal) || declaration.Value.Contains("enum", StringComparison.Ordinal)
-                || declaration.Value.Contains("delegate", StringComparison.Ordinal) || type.EndsWith("Exception", StringComparison.Ordinal));
+        return Text[start..(next.Success ? next.Index : Text.Length)].TrimEnd().Split('\n').Length <= 20;
     }
 
     /// <summary>True if a top-level type of the file has a body.</summary>

@@ -1,5 +1,3 @@
-using MailProxy.Moves.Locating;
-
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>Asks a store whether it has live mail of users about whom the lists leave a doubt.</summary>

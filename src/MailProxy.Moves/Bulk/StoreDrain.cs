@@ -1,4 +1,3 @@
-using MailProxy.Moves.Locating;
 using MailProxy.Runtime;
 
 namespace MailProxy.Moves.Bulk;

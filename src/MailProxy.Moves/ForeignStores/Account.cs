@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MailProxy.Proxy;
 
 namespace MailProxy.Moves.ForeignStores;

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace MailProxy.Moves.ForeignStores;
 
 /// <summary>Finds a Dovecot's users by the folders on its disk. A static userdb lists nobody, but gives every name a home. Nothing here creates one.</summary>

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace MailProxy.Moves.ForeignStores;
 
 /// <summary>Asks a Dovecot who has mail there, and how much.</summary>

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using MailProxy.Moves.Bulk;
-using MailProxy.Moves.Locating;
 
 namespace MailProxy.Moves.OldCopies;
 

@@ -1,4 +1,3 @@
-using MailProxy.Moves.Bulk;
 using MailProxy.Runtime;
 
 namespace MailProxy.Moves.OldCopies;

@@ -1,5 +1,4 @@
 using MailProxy.Moves.Bulk;
-using MailProxy.Moves.Locating;
 
 namespace MailProxy.Moves.OldCopies;
 

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using MailProxy.Moves.Locating;
 
 namespace MailProxy.Moves.OldCopies;
 

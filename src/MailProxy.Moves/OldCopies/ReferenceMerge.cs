@@ -1,5 +1,3 @@
-using MailProxy.Moves.Locating;
-
 namespace MailProxy.Moves.OldCopies;
 
 /// <summary>Merges what a reference store has of a user into the live mailbox, and leaves it as an old copy.</summary>

@@ -92,3 +92,12 @@ internal sealed class SetAsideDeletion(MoveContext context, LockedMail lockedMai
 /// <param name="Reason">One of <see cref="KeptReasons"/>.</param>
 /// <param name="Text">The same for people, with what to do.</param>
 public sealed record KeptFile(SetAsideFile File, string Reason, string Text);
+
+/// <summary>The values of <see cref="KeptFile.Reason"/>.</summary>
+public static class KeptReasons
+{
+    public const string Elsewhere = "elsewhere";
+    public const string Doubtful = "doubtful";
+    public const string InUse = "in-use";
+    public const string Failed = "failed";
+}

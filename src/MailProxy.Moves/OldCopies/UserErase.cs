@@ -1,5 +1,3 @@
-using MailProxy.Moves.Locating;
-
 namespace MailProxy.Moves.OldCopies;
 
 /// <summary>Runs <c>mailproxy user erase</c>. Each store's gate sets all of the mail aside before it is deleted.</summary>
@@ -92,3 +90,12 @@ internal sealed class UserErase(MoveContext context, CommandReport report)
         }
     }
 }
+
+/// <param name="Problems">A sentence for each store or folder that may still have mail of the user.</param>
+public sealed record EraseEnd(bool Done, string User, IReadOnlyList<ErasedCopy> Erased, IReadOnlyList<string> Problems) : MoveLine
+{
+    /// <summary>The files that have the mail now, or null if there are none.</summary>
+    public IReadOnlyList<SetAsideFile>? SetAsideFiles { get; init; }
+}
+
+public sealed record ErasedCopy(string Store, long Messages);

@@ -1,5 +1,3 @@
-using System.Collections;
-
 namespace MailProxy.Nodes.Configuration;
 
 /// <summary>The whole configuration of a proxy or a store.</summary>

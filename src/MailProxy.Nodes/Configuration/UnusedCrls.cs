@@ -1,4 +1,3 @@
-using System.Collections;
 using MailProxy.Directory;
 using MailProxy.Routing.Consul;
 

@@ -3,8 +3,6 @@ using System.Text.Json.Serialization.Metadata;
 using MailProxy.Directory.Pipeline.Throttle;
 using MailProxy.Http;
 using MailProxy.Http.Hosting;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 
 namespace MailProxy.Operations.Admin;
 
@@ -165,3 +163,9 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
         return JsonSerializer.SerializeAsync(context.Response.Body, value, type, context.RequestAborted);
     }
 }
+
+/// <summary>Marks an endpoint that takes a POST from <see cref="AdminRole.Support"/> too.</summary>
+public sealed class OpenToSupport;
+
+/// <summary>Marks an endpoint that changes nothing, although it takes a POST.</summary>
+public sealed class OnlyLooks;

@@ -1,6 +1,4 @@
-using System.CommandLine;
 using MailProxy.Operations.Audit;
-using Microsoft.Extensions.Logging;
 
 namespace MailProxy.Operations.Admin;
 

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace MailProxy.Operations.Admin;
 
 /// <summary>The standard output or error of a command that runs for a client. Each line becomes an event of the answer.</summary>

@@ -1,4 +1,3 @@
-using System.Text;
 using MailProxy.Proxy.History;
 
 namespace MailProxy.Operations.Audit;

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace MailProxy.Operations.Diagnostics;
 
 /// <summary>Prints the second part of <c>mailproxy user why</c>: what each proxy knows about the user's logins.</summary>

@@ -1,7 +1,5 @@
-using System.Text;
 using MailProxy.Directory.Lists;
 using MailProxy.Directory.Providers.File;
-using Microsoft.Extensions.Logging;
 
 namespace MailProxy.Operations.Import;
 

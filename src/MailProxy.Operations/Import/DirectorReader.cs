@@ -95,3 +95,6 @@ public static partial class DirectorReader
     [GeneratedRegex(@"^(?<host>[0-9A-Fa-f.:]+)\s+(?:(?<tag>\S+)\s+)?(?<vhosts>\d+)\s+(?<state>up|down)\s+(?:-|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d)\s+\d+$")]
     private static partial Regex Status();
 }
+
+/// <param name="Notes">One sentence for each Dovecot Director setting that MailProxy lacks. Each sentence gives the line numbers of the setting.</param>
+public sealed record DirectorFile(IReadOnlyList<ImportedServer> Servers, IReadOnlyList<string> Notes, IReadOnlyList<string> Errors);

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace MailProxy.Operations.Import;
 
 /// <summary>The settings of a Dovecot Director, as the command <c>doveconf -n</c> prints them.</summary>

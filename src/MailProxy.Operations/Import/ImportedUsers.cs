@@ -1,8 +1,6 @@
-using System.Text;
 using MailProxy.Directory.Lists;
 using MailProxy.Directory.Passwords;
 using MailProxy.Directory.Providers.File;
-using Microsoft.Extensions.Logging;
 
 namespace MailProxy.Operations.Import;
 

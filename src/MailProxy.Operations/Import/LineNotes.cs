@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace MailProxy.Operations.Import;
 
 /// <summary>Collects notes about the lines of a file. A note that several lines share is listed once, with the numbers of all these lines.</summary>

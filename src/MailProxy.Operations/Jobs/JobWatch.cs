@@ -1,5 +1,4 @@
 using MailProxy.Moves.Jobs;
-using Microsoft.Extensions.Logging;
 
 namespace MailProxy.Operations.Jobs;
 

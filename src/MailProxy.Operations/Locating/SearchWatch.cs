@@ -1,6 +1,5 @@
 using MailProxy.Moves.Locating;
 using MailProxy.Operations.Moving;
-using Microsoft.Extensions.Logging;
 
 namespace MailProxy.Operations.Locating;
 

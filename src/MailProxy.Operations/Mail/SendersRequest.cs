@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 using MailProxy.Operations.Diagnostics;
 
 namespace MailProxy.Operations.Mail;

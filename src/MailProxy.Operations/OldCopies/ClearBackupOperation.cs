@@ -21,3 +21,12 @@ internal static class ClearBackupOperation
         return new(standing.Count == 0, user, found - standing.Count, standing);
     }
 }
+
+public sealed record ClearBackupRequest : Request<ClearedBackups>
+{
+    [Argument("USER", "The canonical name, or an address.")]
+    public required string User { get; init; }
+
+    [Option("Ask for no proof, because that Dovecot was restarted or is gone for good. A backup that still runs deletes the user's new mail.")]
+    public bool Restarted { get; init; }
+}

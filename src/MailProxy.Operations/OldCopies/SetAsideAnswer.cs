@@ -1,5 +1,4 @@
 using MailProxy.MoveApi;
-using MailProxy.Moves.Bulk;
 
 namespace MailProxy.Operations.OldCopies;
 
@@ -22,4 +21,10 @@ public sealed record SetAsideAnswer(IReadOnlyList<SetAsideFile> Files, IReadOnly
     }
 
     private static string? Day(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+}
+
+public sealed record SetAsideRequest : Request<SetAsideAnswer>
+{
+    [Argument("USER", "Only the files of this user.")]
+    public string? User { get; init; }
 }

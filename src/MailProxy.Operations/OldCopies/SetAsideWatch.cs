@@ -1,5 +1,4 @@
 using MailProxy.Moves.OldCopies;
-using Microsoft.Extensions.Logging;
 
 namespace MailProxy.Operations.OldCopies;
 

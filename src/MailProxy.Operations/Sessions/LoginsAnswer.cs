@@ -25,3 +25,5 @@ public sealed record LoginsAnswer(IReadOnlyList<AdminLoginMinute> Minutes, IRead
         return table.ToString();
     }
 }
+
+public sealed record LoginsRequest : Request<LoginsAnswer>;

@@ -78,3 +78,5 @@ internal static class StatusOperation
             one.Value is { } value ? new(value with { ClockOffset = ClockOffsets.Of(value.Now, asked, time.GetUtcNow()) }, null) : one;
     }
 }
+
+public sealed record StatusRequest : Request<StatusAnswer>;

@@ -25,3 +25,12 @@ public sealed record FoundUsers(IReadOnlyList<string> Users, bool HasMore, IRead
 /// <param name="Store">Null if it is not known.</param>
 /// <param name="State">active, locked, held, disabled, expired or unknown. Null if the directory does not tell.</param>
 public sealed record UserLine(string User, string? Store, string? State);
+
+public sealed record FindUsersRequest : Request<FoundUsers>
+{
+    [Argument("TEXT", "A part of the name.")]
+    public required string Part { get; init; }
+
+    [Option("Also show each user's store and state.")]
+    public bool Details { get; init; }
+}

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Protocols.ProxyHeader;
@@ -251,4 +252,17 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
         FailureDetail = detail;
         Transcript?.Note(detail.Length > 0 ? $"{FailureTable.LabelOf(failure)}: {detail}" : FailureTable.LabelOf(failure));
     }
+}
+
+/// <summary>
+/// The time that a session spent in each <see cref="SessionPhase"/>, in microseconds. At most 71 minutes can be stored for a phase. An inline array saves
+/// memory, because it needs no separate heap object.
+/// </summary>
+[InlineArray(Count)]
+internal struct PhaseTimes
+{
+    /// <summary>The number of values in <see cref="SessionPhase"/>. A test checks it.</summary>
+    public const int Count = 10;
+
+    private uint _first;
 }

@@ -17,3 +17,7 @@ internal enum NodeState
     /// <summary>The node was serving, and has stopped, because the other node's data are newer.</summary>
     Yielding,
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true, RespectNullableAnnotations = true)]
+[JsonSerializable(typeof(PairHello))]
+internal sealed partial class HelloJson : JsonSerializerContext;

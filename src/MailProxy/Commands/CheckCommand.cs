@@ -1,7 +1,6 @@
 using MailProxy.Setup;
 using MailProxy.Setup.Cluster;
 using MailProxy.Setup.Connections;
-using MailProxy.Store.Hosting;
 
 namespace MailProxy.Commands;
 

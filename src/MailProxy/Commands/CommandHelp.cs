@@ -1,5 +1,3 @@
-using MailProxy.Directory.Lists;
-
 namespace MailProxy.Commands;
 
 /// <summary>What the help has beyond the library's text: the commands grouped by task, and examples.</summary>

@@ -1,5 +1,3 @@
-using MailProxy.Store.Hosting;
-
 namespace MailProxy.Commands;
 
 /// <summary><c>mailproxy settings</c>, which is like <c>doveconf -n</c> and <c>postconf -n</c>.</summary>

@@ -1,5 +1,3 @@
-using MailProxy.Store.Hosting;
-
 namespace MailProxy.Configuration;
 
 /// <summary>

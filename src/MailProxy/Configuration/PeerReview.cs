@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Store.Access;
-using MailProxy.Store.Hosting;
 
 namespace MailProxy.Configuration;
 

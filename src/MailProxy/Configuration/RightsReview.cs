@@ -1,5 +1,3 @@
-using MailProxy.Store.Hosting;
-
 namespace MailProxy.Configuration;
 
 /// <summary>Says which of an operator's rights a compromised proxy or store would have (docs/security.md).</summary>

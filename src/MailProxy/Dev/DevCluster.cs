@@ -1,7 +1,6 @@
 using MailProxy.Dev.Agent;
 using MailProxy.Dev.Demo;
 using MailProxy.Http.Hosting;
-using MailProxy.Store.Hosting;
 
 namespace MailProxy.Dev;
 

@@ -1,6 +1,5 @@
 using MailProxy.Proxy.Login.Authenticate;
 using MailProxy.Store.Access;
-using MailProxy.Store.Hosting;
 
 namespace MailProxy.Dev;
 

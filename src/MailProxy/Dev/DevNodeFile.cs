@@ -1,5 +1,3 @@
-using MailProxy.Store.Hosting;
-
 namespace MailProxy.Dev;
 
 /// <summary>Writes the configuration files of the cluster's nodes. Each start writes them again, because ports may have changed.</summary>

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using MailProxy.Store.Hosting;
 
 namespace MailProxy.Dev;
 

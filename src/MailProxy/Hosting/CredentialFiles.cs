@@ -1,5 +1,3 @@
-using MailProxy.Store.Access;
-
 namespace MailProxy.Hosting;
 
 /// <summary>Reads the certificates and passwords that a proxy needs to connect to other servers.</summary>

@@ -1,5 +1,4 @@
 using MailProxy.Directory.Editing;
-using MailProxy.Store.Hosting;
 
 namespace MailProxy.Setup;
 

@@ -263,3 +263,6 @@ internal sealed class ContentReader
         return known;
     }
 }
+
+/// <summary>A message with its content.</summary>
+internal sealed record FetchedMail(Mail Mail, byte[] Content, DateTimeOffset Date);

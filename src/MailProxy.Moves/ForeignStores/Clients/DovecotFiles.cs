@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace MailProxy.Moves.ForeignStores.Clients;
 
 /// <summary>Reaches a Dovecot's file system with the rights of one user.</summary>

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace MailProxy.Moves.ForeignStores.Clients;
 
 /// <summary>Does for mbox what <see cref="UnlistedFolders"/> does for folders that are directories. Here each file is a folder.</summary>

@@ -1,5 +1,4 @@
 using MailProxy.Moves.ForeignStores.Locating;
-using MailProxy.Moves.Locating;
 
 namespace MailProxy.Moves.ForeignStores.Copies;
 

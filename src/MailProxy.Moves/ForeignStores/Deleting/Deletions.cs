@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using static MailProxy.Moves.ForeignStores.Clients.ImapClient;
 
 namespace MailProxy.Moves.ForeignStores.Deleting;

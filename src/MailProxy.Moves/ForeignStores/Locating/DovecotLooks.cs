@@ -1,6 +1,3 @@
-using System.Text.Json.Nodes;
-using MailProxy.Moves.Locating;
-
 namespace MailProxy.Moves.ForeignStores.Locating;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using MailProxy.Moves.Locating;
-
 namespace MailProxy.Moves.ForeignStores.Locating;
 
 /// <summary>Asks a store that is no reference store what it has of users: by doveadm if it can, and otherwise by a login if it may.</summary>

@@ -1,5 +1,3 @@
-using MailProxy.Moves.Locating;
-
 namespace MailProxy.Moves.ForeignStores.Locating;
 
 /// <summary>Finds out by IMAP what a store has of a user. Unlike doveadm's sums, this leaves out the folders of others.</summary>

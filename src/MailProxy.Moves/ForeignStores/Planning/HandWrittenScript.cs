@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace MailProxy.Moves.ForeignStores.Planning;
 
 /// <summary>Dovecot runs a plain file <c>~/.dovecot.sieve</c> as the active script, but ManageSieve does not list it.</summary>

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace MailProxy.Moves.ForeignStores.Targets;
 
 /// <summary>Asks a Dovecot before a move what it can take.</summary>

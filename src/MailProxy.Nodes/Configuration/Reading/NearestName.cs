@@ -1,5 +1,3 @@
-using System.Collections;
-
 namespace MailProxy.Nodes.Configuration.Reading;
 
 /// <summary>Finds the name that the operator probably meant by a misspelt name.</summary>

@@ -1,7 +1,5 @@
 using MailProxy.Operations.Audit;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using static MailProxy.Operations.Admin.SingleProxy.QueryText;
 
 namespace MailProxy.Operations.Admin.SingleProxy;

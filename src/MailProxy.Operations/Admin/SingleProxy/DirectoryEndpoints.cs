@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
 using MailProxy.Operations.Users;
 using MailProxy.Routing.Rules;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.Logging;
 using static MailProxy.Operations.Admin.SingleProxy.QueryText;
 
 namespace MailProxy.Operations.Admin.SingleProxy;

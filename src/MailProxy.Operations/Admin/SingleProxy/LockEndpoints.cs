@@ -1,7 +1,5 @@
 using MailProxy.Routing.Rules;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.Logging;
 using static MailProxy.Operations.Admin.SingleProxy.QueryText;
 
 namespace MailProxy.Operations.Admin.SingleProxy;

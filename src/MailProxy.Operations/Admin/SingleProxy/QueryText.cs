@@ -1,5 +1,3 @@
-using Microsoft.AspNetCore.Http;
-
 namespace MailProxy.Operations.Admin.SingleProxy;
 
 /// <summary>

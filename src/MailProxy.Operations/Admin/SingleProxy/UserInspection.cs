@@ -1,8 +1,6 @@
 using MailProxy.Proxy.Failures;
-using MailProxy.Proxy.SessionList;
 using MailProxy.Routing.Rules;
 using MailProxy.Transport.Serving;
-using Microsoft.Extensions.Logging;
 
 namespace MailProxy.Operations.Admin.SingleProxy;
 

@@ -3,9 +3,7 @@ using MailProxy.Operations.Mail;
 using MailProxy.Operations.Pins;
 using MailProxy.Proxy.History;
 using MailProxy.Routing.Consul.Feeds;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.Logging;
 using static MailProxy.Operations.Admin.SingleProxy.QueryText;
 
 namespace MailProxy.Operations.Admin.SingleProxy;

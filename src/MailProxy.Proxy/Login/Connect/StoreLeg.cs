@@ -37,3 +37,13 @@ internal sealed record StoreLeg(
     /// <summary>Set by a probe's dialogue: whether the server offers XCLIENT. Null in IMAP, where no reply shows the like.</summary>
     public bool? OffersXclient { get; set; }
 }
+
+/// <summary>What an MTA would find out about a client by itself, apart from the address.</summary>
+internal sealed class SmtpClientFacts(IStoreClient client, IClientNames names)
+{
+    /// <summary>Empty if the client has not come by SMTP.</summary>
+    public string Helo => client.Helo;
+
+    /// <summary>Asks the DNS once in a session.</summary>
+    public async ValueTask<ClientName> FindNameAsync() => client.ClientName ??= await names.FindAsync(client.Client!.Address);
+}

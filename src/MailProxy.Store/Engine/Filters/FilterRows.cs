@@ -50,3 +50,8 @@ internal sealed class FilterRows(StoreDatabase database)
 
     private static byte[] Key(byte kind, string user) => [kind, .. Encoding.UTF8.GetBytes(user)];
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(UserScripts))]
+[JsonSerializable(typeof(KeptUidls))]
+internal sealed partial class FilterJson : JsonSerializerContext;

@@ -118,3 +118,8 @@ public sealed class FolderIdentity(StoreEngine engine)
         }
     }
 }
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, UseStringEnumConverter = true, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(StoreIdentity))]
+internal sealed partial class IdentityJson : JsonSerializerContext;

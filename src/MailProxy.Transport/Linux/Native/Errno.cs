@@ -10,7 +10,6 @@ internal static class Errno
     public const int AccessDenied = 13;
     public const int TooManyInSystem = 23;
     public const int TooManyInProcess = 24;
-    public const int BrokenPipe = 32;
     public const int AddressInUse = 98;
     public const int AddressNotAvailable = 99;
     public const int NoBuffers = 105;

@@ -342,3 +342,11 @@ internal sealed unsafe class Reactor : IDisposable
 }
 
 internal readonly record struct WorkItem(SendOrPostCallback Callback, object? State);
+
+/// <summary>A synchronization context that runs continuations on a reactor's thread. Sessions use it only if they ask for it.</summary>
+internal sealed class ReactorContext(Reactor reactor) : SynchronizationContext
+{
+    public override void Post(SendOrPostCallback d, object? state) => reactor.Post(d, state);
+
+    public override SynchronizationContext CreateCopy() => this;
+}

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MailProxy.Store.Hosting;
 using Microsoft.Extensions.Configuration;
 
 namespace MailProxy.Setup.Cluster;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using MailProxy.Routing.Consul.Client;
-using MailProxy.Routing.Consul.Setup;
 
 namespace MailProxy.Setup.Cluster;
 

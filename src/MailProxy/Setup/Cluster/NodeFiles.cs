@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MailProxy.Store.Hosting;
 using static MailProxy.Setup.Cluster.ClusterCertificates;
 
 namespace MailProxy.Setup.Cluster;

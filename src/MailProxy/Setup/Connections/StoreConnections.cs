@@ -2,7 +2,6 @@ using MailProxy.Moves.Stores;
 using MailProxy.Routing.Consul.Setup;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Archive;
-using MailProxy.Store.Hosting;
 using MailProxy.Store.Http;
 using MailProxy.Store.Pairs;
 

@@ -21,3 +21,6 @@ public sealed record SessionDefinition
     /// <summary>After the session is lost, nobody can lock its keys for this long. Null means 15 s.</summary>
     public string? LockDelay { get; init; }
 }
+
+/// <summary>The answer to <c>PUT /v1/session/create</c>.</summary>
+public sealed record SessionCreated([property: JsonPropertyName("ID")] string Id);

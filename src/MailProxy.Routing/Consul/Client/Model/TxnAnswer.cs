@@ -14,3 +14,6 @@ public sealed record TxnAnswer
 
 /// <summary>A key that an operation of a transaction read or wrote. After a write, the value is left out.</summary>
 public sealed record TxnResult([property: JsonPropertyName("KV")] KvPair Kv);
+
+/// <param name="OpIndex">The index of the operation, from 0.</param>
+public sealed record TxnError(int OpIndex, string What);

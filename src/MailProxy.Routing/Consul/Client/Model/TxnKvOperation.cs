@@ -27,3 +27,6 @@ public sealed record TxnKvOperation
     /// <summary>Consul Enterprise only. Null for the default partition.</summary>
     public string? Partition { get; init; }
 }
+
+/// <param name="Kv">The operation on a key. MailProxy uses no other kind of operation.</param>
+public sealed record TxnOperation([property: JsonPropertyName("KV")] TxnKvOperation? Kv);

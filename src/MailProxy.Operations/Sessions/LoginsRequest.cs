@@ -1,3 +1,0 @@
-namespace MailProxy.Operations.Sessions;
-
-public sealed record LoginsRequest : Request<LoginsAnswer>;

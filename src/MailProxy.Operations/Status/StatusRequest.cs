@@ -1,3 +1,0 @@
-namespace MailProxy.Operations.Status;
-
-public sealed record StatusRequest : Request<StatusAnswer>;
