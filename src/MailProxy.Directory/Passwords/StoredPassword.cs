@@ -24,5 +24,9 @@ internal sealed record StoredPassword(
 
     public static bool IsLabel(string text) => text.Length is > 0 and <= LabelLength && !string.IsNullOrWhiteSpace(text) && !text.Any(char.IsControl);
 
-    public override string ToString() => Label.Length > 0 ? $"{{{Hash.Scheme}}}, application password '{Label}'" : $"{{{Hash.Scheme}}}";
+    public override string ToString()
+    {
+        var kind = IsBareMark ? "a mark without a hash" : $"{{{Hash.Scheme}}}";
+        return Label.Length > 0 ? $"{kind}, application password '{Label}'" : kind;
+    }
 }

@@ -38,6 +38,19 @@ public sealed class MarkedAccountTests
         Assert.All(results, result => Assert.Equal(expected, result.Outcome));
     }
 
+    [Fact]
+    public async Task A_mark_alone_is_not_described_as_a_hash()
+    {
+        using var folder = new TempDirectory();
+        await using var directory = await StartAsync("file", "*", folder);
+        using var password = new Secret(Encoding.ASCII.GetBytes("guess"));
+        List<string> trace = [];
+
+        await directory.AuthenticateAsync(new(Alice, "", password, "PLAIN", "imap", null, true) { Trace = trace.Add }, default);
+
+        Assert.Contains(trace, line => line.Contains("password a mark without a hash; {PLAIN}", StringComparison.Ordinal));
+    }
+
     private static async Task<IDirectoryProvider> StartAsync(string provider, string main, TempDirectory folder)
     {
         var options = new ProviderOptions { Provider = provider };
