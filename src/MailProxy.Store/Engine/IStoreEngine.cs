@@ -59,7 +59,7 @@ public interface IStoreEngine : IAsyncDisposable
     bool KeepsNewMail(string user);
 
     /// <summary>Opens a user's mail. The user's name must be canonical.</summary>
-    ValueTask<UserMail> OpenUserAsync(string user, CancellationToken cancellationToken);
+    ValueTask<IUserMail> OpenUserAsync(string user, CancellationToken cancellationToken);
 }
 
 /// <summary>What Sieve scripts see of a message's envelope.</summary>

@@ -1,9 +1,7 @@
 namespace MailProxy.Store.Engine;
 
-/// <summary>
-/// An open mailbox. Several sessions can have the same mailbox open. Each session compares snapshots to find out what it must tell its client.
-/// </summary>
-public sealed class OpenMailbox : IAsyncDisposable
+/// <summary>A mailbox that a session has opened.</summary>
+internal sealed class OpenMailbox : IMailbox
 {
     private readonly StoreParts _parts;
     private readonly UserState _user;
@@ -13,7 +11,7 @@ public sealed class OpenMailbox : IAsyncDisposable
     /// <summary>
     /// Before this call, <paramref name="user"/> and <paramref name="state"/> must be loaded into memory. Disposing this object releases both.
     /// </summary>
-    internal OpenMailbox(StoreParts parts, UserState user, MailboxState state, string name)
+    public OpenMailbox(StoreParts parts, UserState user, MailboxState state, string name)
     {
         _parts = parts;
         _user = user;
@@ -22,29 +20,20 @@ public sealed class OpenMailbox : IAsyncDisposable
         state.Changed += RaiseChanged;
     }
 
-    /// <summary>Raised, on any thread, after a change has become durable. Handlers must not block.</summary>
     public event Action? Changed;
 
-    /// <summary>The name under which the mailbox was opened.</summary>
     public string Name { get; }
 
     public uint UidValidity => _state.UidValidity;
 
-    internal MailboxState State => _state;
+    public MailboxState State => _state;
 
     public ListedKeywords ListedKeywords => _state.ListedKeywords;
 
-    /// <summary>The current counters and messages. Reading this property is cheap: all sessions share one immutable object until something changes.</summary>
     public MailboxSnapshot Snapshot => _state.Snapshot;
 
-    /// <summary>The lowest UID that no session has seen as \Recent yet (RFC 3501 2.3.2).</summary>
     public uint FirstRecent => _state.Counters.FirstRecent;
 
-    /// <summary>
-    /// Claims the \Recent flag for the calling session, so that no other session gets it. This covers all unclaimed messages whose UID is below
-    /// <paramref name="uidNext"/>. Returns the first claimed UID. If there was nothing to claim, the result is <paramref name="uidNext"/> or higher. After a
-    /// crash, another session might see some of these messages as \Recent again.
-    /// </summary>
     public uint TakeRecent(uint uidNext)
     {
         var first = _state.TakeRecent(uidNext);
@@ -57,20 +46,17 @@ public sealed class OpenMailbox : IAsyncDisposable
         return first;
     }
 
-    /// <summary>Appends a completed draft. The task returns the message's UID when the message is durable.</summary>
     public async ValueTask<uint> AppendAsync(
         IMessageDraft draft, MessageFlags flags, IReadOnlyList<string> keywords, DateTimeOffset internalDate, CancellationToken cancellationToken)
         => (await AppendAsync([new(draft, flags, keywords, internalDate)], null, cancellationToken))[0];
 
-    /// <summary>Appends either all of the messages, or none (RFC 3502). Returns their UIDs.</summary>
-    /// <param name="replaced">A message of the same user that is expunged in the same step (RFC 8508).</param>
     public async ValueTask<IReadOnlyList<uint>> AppendAsync(
-        IReadOnlyList<NewMessage> messages, (OpenMailbox Mailbox, uint Uid)? replaced, CancellationToken cancellationToken)
+        IReadOnlyList<NewMessage> messages, (IMailbox Mailbox, uint Uid)? replaced, CancellationToken cancellationToken)
     {
         List<MessageDraft> drafts = [.. messages.Select(message => (MessageDraft)message.Draft)];
         List<MessageEntry> entries = [.. messages.Select(message => new MessageEntry(
             0, 0, message.Flags, Keywords.From(message.Keywords, _parts.Options.MaxKeywords), message.InternalDate, message.Draft.Size))];
-        var source = replaced?.Mailbox.State;
+        var source = ((OpenMailbox?)replaced?.Mailbox)?.State;
         var repeat = RepeatedAppend.Of(_parts, _user.Name, _state, drafts, entries);
         var (uids, mustWarn) = await SubmitAsync(
             group =>
@@ -95,7 +81,6 @@ public sealed class OpenMailbox : IAsyncDisposable
         return uids;
     }
 
-    /// <summary>Changes flags. Skips messages with a mod-sequence above <paramref name="unchangedSince"/> (RFC 7162 3.1.3), and returns their UIDs.</summary>
     public async ValueTask<IReadOnlyList<uint>> StoreFlagsAsync(
         IReadOnlyList<uint> uids,
         FlagChange change,
@@ -110,26 +95,19 @@ public sealed class OpenMailbox : IAsyncDisposable
             group => ChangeFlags.Apply(group, _state, uids, change, flags, words, unchangedSince, most), cancellationToken);
     }
 
-    /// <summary>
-    /// Copies either all of the given messages to another mailbox of the user, or none. The copies keep flags, keywords and internal date. Returns the UIDs of
-    /// the copies, or null if the target mailbox does not exist.
-    /// </summary>
     public async ValueTask<CopyResult?> CopyAsync(IReadOnlyList<uint> uids, string targetName, CancellationToken cancellationToken)
         => MailboxName.TryNormalize(targetName, out var target)
             ? await SubmitAsync(group => TransferMessages.Copy(group, _parts.Quotas, _user, _state, uids, target), cancellationToken)
             : null;
 
-    /// <summary>Moves either all of the given messages to another mailbox of the user, or none (RFC 6851).</summary>
     public async ValueTask<CopyResult?> MoveAsync(IReadOnlyList<uint> uids, string targetName, CancellationToken cancellationToken)
         => MailboxName.TryNormalize(targetName, out var target)
             ? await SubmitAsync(group => TransferMessages.Move(group, _user, _state, uids, target), cancellationToken)
             : null;
 
-    /// <summary>Removes messages, even if they are not marked as \Deleted. UIDs that do not exist are skipped.</summary>
     public async ValueTask<IReadOnlyList<uint>> ExpungeAsync(IReadOnlyList<uint> uids, CancellationToken cancellationToken)
         => await SubmitAsync(group => TransferMessages.Expunge(group, _state, uids), cancellationToken);
 
-    /// <summary>Reads the data that FETCH returns for ENVELOPE, BODY and BODYSTRUCTURE. Returns null if the message is gone.</summary>
     public async ValueTask<MessageStructure?> ReadStructureAsync(uint uid, CancellationToken cancellationToken)
     {
         if (_state.Find(uid, _parts.Database) is not { } message
@@ -141,22 +119,15 @@ public sealed class OpenMailbox : IAsyncDisposable
         return StructureRow.IsOld(record) ? await RenewStructureAsync(uid, message.Link, cancellationToken) : StructureRow.Read(record);
     }
 
-    /// <summary>
-    /// Calls a function for each wanted message, in any order. The function gets the message's position in <paramref name="indexes"/>, and its ENVELOPE.
-    /// Messages that are gone are left out. The function must not use the store.
-    /// </summary>
-    /// <returns>The number of calls.</returns>
     public int ReadEnvelopes(MessageList messages, IReadOnlyList<int> indexes, Action<int, ReadOnlySpan<byte>> each) =>
         MailboxRows.ReadEnvelopes(_parts.Database, [.. indexes.Select(index => messages.At(index).Link)], each);
 
-    /// <summary>Returns the SHA-256 digest of a message's content, or null if the message is gone.</summary>
     public byte[]? ReadDigest(uint uid)
     {
         using var digests = new ContentDigests(_parts);
         return digests.Of(_state, uid);
     }
 
-    /// <summary>Opens a message's content as a seekable stream. Returns null if the message is gone.</summary>
     public ValueTask<Stream?> OpenContentAsync(uint uid, CancellationToken cancellationToken) => ValueTask.FromResult(_parts.OpenContent(_state, uid));
 
     public ValueTask DisposeAsync()

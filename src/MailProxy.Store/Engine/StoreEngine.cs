@@ -218,7 +218,7 @@ public sealed class StoreEngine : IStoreEngine
     public async ValueTask DeliverAsync(IMessageDraft draft, IReadOnlyList<string> users, CancellationToken cancellationToken)
         => await DeliverAsync(draft, users, null, cancellationToken);
 
-    public async ValueTask<UserMail> OpenUserAsync(string user, CancellationToken cancellationToken)
+    public async ValueTask<IUserMail> OpenUserAsync(string user, CancellationToken cancellationToken)
     {
         MustServe(user);
         if (!_parts.Users.Read(user, state => state.Mailboxes.ContainsKey(MailboxName.Inbox)))

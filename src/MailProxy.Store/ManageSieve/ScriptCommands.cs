@@ -6,7 +6,7 @@ using MailProxy.Store.Sieve;
 namespace MailProxy.Store.ManageSieve;
 
 /// <summary>The commands of a user who has logged in (RFC 5804 2.5 to 2.12). Each returns its whole response, without the last CRLF.</summary>
-internal sealed class ScriptCommands(IStoreEngine engine, UserMail mail)
+internal sealed class ScriptCommands(IStoreEngine engine, IUserMail mail)
 {
     private const string Ok = "OK";
     private const string Missing = "NO (NONEXISTENT) \"There is no script with this name.\"";

@@ -5,7 +5,7 @@ internal sealed class Maildrop : IAsyncDisposable
 {
     private readonly MaildropLocks _locks;
     private readonly string _user;
-    private readonly UserMail _mail;
+    private readonly IUserMail _mail;
     private readonly MailboxSnapshot _snapshot;
     private readonly Lazy<KeptUidls?> _kept;
     private readonly HashSet<int> _deleted = [];
@@ -13,10 +13,10 @@ internal sealed class Maildrop : IAsyncDisposable
 
     // Null until the INBOX is opened. If a user logs in again before LoginDelay has passed, the session uses a cached snapshot. Such a session opens the INBOX
     // only when it needs a message.
-    private OpenMailbox? _inbox;
+    private IMailbox? _inbox;
     private bool _isReleased;
 
-    private Maildrop(MaildropLocks locks, UserMail mail, OpenMailbox? inbox, MailboxSnapshot snapshot)
+    private Maildrop(MaildropLocks locks, IUserMail mail, IMailbox? inbox, MailboxSnapshot snapshot)
     {
         (_locks, _user, _mail, _inbox, _snapshot) = (locks, mail.User, mail, inbox, snapshot);
         _kept = new(mail.ReadUidls);
@@ -141,11 +141,11 @@ internal sealed class Maildrop : IAsyncDisposable
         await (_inbox?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 
-    private static async ValueTask<OpenMailbox> OpenInboxAsync(UserMail mail, CancellationToken cancellationToken) =>
+    private static async ValueTask<IMailbox> OpenInboxAsync(IUserMail mail, CancellationToken cancellationToken) =>
         await mail.OpenAsync("INBOX", cancellationToken) ?? throw new StoreFaultException($"{mail.User} has no INBOX.");
 
     // UIDVALIDITY is checked, because the user may have moved to another store and back since the snapshot. The snapshot's UIDs could then mean other messages.
-    private async ValueTask<OpenMailbox> InboxAsync(CancellationToken cancellationToken) =>
+    private async ValueTask<IMailbox> InboxAsync(CancellationToken cancellationToken) =>
         (_inbox ??= await OpenInboxAsync(_mail, cancellationToken)).Snapshot.UidValidity == _snapshot.UidValidity
             ? _inbox : throw new StoreFaultException("The INBOX is another one now.");
 

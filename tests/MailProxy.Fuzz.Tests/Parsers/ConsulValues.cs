@@ -31,7 +31,7 @@ internal static class ConsulValues
     public static ParserTarget Target() => new(
         [
             "Routing.Rules", "Routing.Failover", "Routing.Catalog", "Routing.OperatorText", "Routing.RoutingJson", "Routing.Consul", "Moves.Ledger",
-            "Moves.Jobs", "Moves.Room", "Moves.Locating", "ForeignStores.Copies",
+            "Moves.Jobs", "Moves.Room", "Moves.Locating", "Moves.ForeignStores.Copies",
         ],
         ["Routing/Consul/Feeds/StoreInstanceReader", "Routing/Catalog/StoreUpkeep", "Routing/Catalog/OperatorStateParser", "Routing/Consul/GoDuration"],
         [

@@ -217,7 +217,7 @@ public abstract class DeliveryTests(EngineKind engine) : EngineTests(engine)
         Assert.Equal(1, await secondSaw);
         Assert.Empty(before.Messages);
 
-        static Task<int> SeesAsync(OpenMailbox mailbox)
+        static Task<int> SeesAsync(IMailbox mailbox)
         {
             var seen = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
             mailbox.Changed += () =>

@@ -106,7 +106,7 @@ public abstract class FullDiskTests(EngineKind engine) : EngineTests(engine)
         },
         _time);
 
-    private static async Task ChangeUntilRefusedAsync(OpenMailbox inbox)
+    private static async Task ChangeUntilRefusedAsync(IMailbox inbox)
     {
         uint[] all = [.. Uids(inbox)];
         for (var round = 0; round < 10_000; round++)
@@ -115,7 +115,7 @@ public abstract class FullDiskTests(EngineKind engine) : EngineTests(engine)
         }
     }
 
-    private static async Task<IReadOnlyList<string?>> ContentsAsync(OpenMailbox mailbox)
+    private static async Task<IReadOnlyList<string?>> ContentsAsync(IMailbox mailbox)
     {
         List<string?> contents = [];
         foreach (var uid in Uids(mailbox))

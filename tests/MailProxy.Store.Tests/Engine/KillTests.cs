@@ -210,7 +210,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
         }
     }
 
-    private static async Task<byte[]> ReadAsync(OpenMailbox mailbox, uint uid)
+    private static async Task<byte[]> ReadAsync(IMailbox mailbox, uint uid)
     {
         await using var content = await mailbox.OpenContentAsync(uid, Stop);
         Assert.NotNull(content);

@@ -253,7 +253,7 @@ public abstract class MailboxNameTests(EngineKind engine) : EngineTests(engine)
         Assert.DoesNotContain("not/there", await NamesAsync(mail));
     }
 
-    private static async Task<IReadOnlyList<string>> NamesAsync(UserMail mail) => [.. (await mail.ListAsync(Stop)).Select(info => info.Name)];
+    private static async Task<IReadOnlyList<string>> NamesAsync(IUserMail mail) => [.. (await mail.ListAsync(Stop)).Select(info => info.Name)];
 
     public sealed class Hashed() : MailboxNameTests(EngineKind.Hashed);
 

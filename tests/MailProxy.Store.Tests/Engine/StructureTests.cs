@@ -52,7 +52,7 @@ public sealed class StructureTests() : EngineTests(EngineKind.Hashed)
         Assert.False(StructureRow.IsOld(Row(store, 0)!));
     }
 
-    private static async Task<string> ReadAsync(OpenMailbox mailbox, uint uid) => Show((await mailbox.ReadStructureAsync(uid, Stop))!);
+    private static async Task<string> ReadAsync(IMailbox mailbox, uint uid) => Show((await mailbox.ReadStructureAsync(uid, Stop))!);
 
     private static string Show(MessageStructure structure) =>
         Encoding.ASCII.GetString(structure.Envelope) + Encoding.ASCII.GetString(structure.Body) + Encoding.ASCII.GetString(structure.BodyStructure);

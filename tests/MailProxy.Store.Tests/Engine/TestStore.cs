@@ -132,13 +132,13 @@ internal sealed class TestStore : IAsyncDisposable
     /// <summary>Tells the store that the sender will repeat this delivery attempt.</summary>
     public async Task AwaitRepeatAsync(string attempt, params string[] users) => await Engine.AwaitRepeatAsync(new(attempt, users), Stop);
 
-    public async Task<uint> AppendAsync(OpenMailbox mailbox, string content, MessageFlags flags = MessageFlags.None, params string[] keywords)
+    public async Task<uint> AppendAsync(IMailbox mailbox, string content, MessageFlags flags = MessageFlags.None, params string[] keywords)
     {
         await using var draft = await DraftAsync(content);
         return await mailbox.AppendAsync(draft, flags, keywords, new DateTimeOffset(2026, 2, 3, 4, 5, 6, TimeSpan.FromHours(-7)), Stop);
     }
 
-    public async Task<OpenMailbox> MailboxAsync(string user, string name = "INBOX")
+    public async Task<IMailbox> MailboxAsync(string user, string name = "INBOX")
     {
         var mail = await Engine.OpenUserAsync(user, Stop);
         var mailbox = await mail.OpenAsync(name, Stop);
@@ -146,7 +146,7 @@ internal sealed class TestStore : IAsyncDisposable
         return mailbox;
     }
 
-    public static async Task<string?> ContentAsync(OpenMailbox mailbox, uint uid)
+    public static async Task<string?> ContentAsync(IMailbox mailbox, uint uid)
     {
         await using var content = await mailbox.OpenContentAsync(uid, Stop);
         if (content is null)
@@ -159,7 +159,7 @@ internal sealed class TestStore : IAsyncDisposable
         return Encoding.Latin1.GetString(copy.ToArray());
     }
 
-    public static IReadOnlyList<uint> Uids(OpenMailbox mailbox) => [.. mailbox.Snapshot.Messages.Select(message => message.Uid)];
+    public static IReadOnlyList<uint> Uids(IMailbox mailbox) => [.. mailbox.Snapshot.Messages.Select(message => message.Uid)];
 
     /// <summary>The number of links (references to message content) that the store keeps, including links that no message uses.</summary>
     public int StoredLinks() => Engine.Kind is EngineKind.Hashed or EngineKind.Maildir ? MessageFiles().Length : Rows(StoreTable.Pieces);

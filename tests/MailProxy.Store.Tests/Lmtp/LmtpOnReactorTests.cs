@@ -180,7 +180,7 @@ public sealed class LmtpOnReactorTests : IAsyncLifetime
 
         public void MustServe(string user) => engine.MustServe(user);
 
-        public ValueTask<UserMail> OpenUserAsync(string user, CancellationToken cancellationToken) => engine.OpenUserAsync(user, cancellationToken);
+        public ValueTask<IUserMail> OpenUserAsync(string user, CancellationToken cancellationToken) => engine.OpenUserAsync(user, cancellationToken);
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 

@@ -88,7 +88,7 @@ public abstract class RandomMoveTests(EngineKind engine) : EngineTests(engine)
         }
     }
 
-    private static async Task ActInMailboxAsync(TestStore store, UserMail mail, string name, string other, Random random)
+    private static async Task ActInMailboxAsync(TestStore store, IUserMail mail, string name, string other, Random random)
     {
         await using var mailbox = await mail.OpenAsync(name, Stop);
         if (mailbox is null)

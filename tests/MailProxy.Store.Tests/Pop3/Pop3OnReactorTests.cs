@@ -48,7 +48,7 @@ public sealed class Pop3OnReactorTests
         await second.DeleteMessageAsync(0, Stop);
         await second.DisconnectAsync(quit: true, Stop);
         Assert.Equal(body, message.TextBody!.ReplaceLineEndings("\r\n"));
-        Assert.Equal([nameof(IStoreEngine.OpenUserAsync), nameof(UserMail.OpenAsync)], onReactor);
+        Assert.Equal([nameof(IStoreEngine.OpenUserAsync), nameof(IUserMail.OpenAsync)], onReactor);
 
         using var third = await LogInAsync(server);
         Assert.Equal(0, third.Count);
@@ -85,8 +85,8 @@ public sealed class Pop3OnReactorTests
 
             return targetMethod!.Invoke(_inner, args) switch
             {
-                ValueTask<UserMail> mail => new ValueTask<UserMail>(WatchAsync(mail.AsTask())),
-                ValueTask<OpenMailbox> mailbox => new ValueTask<OpenMailbox>(WatchAsync(mailbox.AsTask())),
+                ValueTask<IUserMail> mail => new ValueTask<IUserMail>(WatchAsync(mail.AsTask())),
+                ValueTask<IMailbox> mailbox => new ValueTask<IMailbox>(WatchAsync(mailbox.AsTask())),
                 var other => other,
             };
         }

@@ -62,7 +62,7 @@ public abstract class RandomDamageTests(EngineKind engine) : EngineTests(engine)
         return seen;
     }
 
-    private static async Task<string?> TryReadAsync(OpenMailbox mailbox, uint uid)
+    private static async Task<string?> TryReadAsync(IMailbox mailbox, uint uid)
     {
         try
         {

@@ -32,7 +32,7 @@ internal sealed class ImapSession(
     public ITlsFeature? Tls => client.Connection.Tls();
 
     /// <summary>The user's mail, or null before login.</summary>
-    public UserMail? Mail { get; set; }
+    public IUserMail? Mail { get; set; }
 
     /// <summary>
     /// This session's entry in the engine's list of sessions, or null before login. When the user moves to another store, the engine uses this entry to end the

@@ -14,7 +14,7 @@ internal sealed class SelectedMailbox : IAsyncDisposable
     private MailboxSnapshot _seen;
 
     /// <summary>Disposing this object also disposes the mailbox.</summary>
-    public SelectedMailbox(OpenMailbox mailbox, bool isReadOnly)
+    public SelectedMailbox(IMailbox mailbox, bool isReadOnly)
     {
         (Mailbox, IsReadOnly, _seen) = (mailbox, isReadOnly, mailbox.Snapshot);
         (Messages, ToldModSeq) = (_seen.Messages, _seen.HighestModSeq);
@@ -34,7 +34,7 @@ internal sealed class SelectedMailbox : IAsyncDisposable
         _keywords.AddEarlier();
     }
 
-    public OpenMailbox Mailbox { get; }
+    public IMailbox Mailbox { get; }
 
     /// <summary>True if the mailbox was opened with EXAMINE.</summary>
     public bool IsReadOnly { get; }
