@@ -18,7 +18,7 @@ internal sealed class FixedAdminNode : IAdminNode
     public AdminNode Report() =>
         new("proxy-1", "1.0", "serving", true, [new AdminCheck("drain", null, null)], 3, 2, new Dictionary<string, int> { ["store-1"] = 2 }, null);
 
-    public AdminSessionPage Sessions(string? user, string? after, int limit)
+    public AdminSessionPage Sessions(string? user, string? after, int limit, AdminSessionFilter filter)
     {
         Asked.Add($"sessions {user} {after} {limit}");
         return new AdminSessionPage(

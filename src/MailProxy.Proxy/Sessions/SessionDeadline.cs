@@ -20,7 +20,7 @@ internal sealed class SessionDeadline : IEvictable, IDisposable
     private long _usualHandshakeEnd = Never;
     private long _latestHandshakeEnd;
     private ITlsFeature? _tls;
-    private ISlowPhaseWatcher? _watcher;
+    private ConnectAttempts? _watcher;
     private readonly TimeSpan _halfClose;
     private bool _isHalfClosed;
     private bool _awaitsStore;
@@ -142,7 +142,7 @@ internal sealed class SessionDeadline : IEvictable, IDisposable
     }
 
     /// <summary>Calls the watcher if the current phase is not over after this time.</summary>
-    public void WatchAfter(TimeSpan time, ISlowPhaseWatcher watcher, long now)
+    public void WatchAfter(TimeSpan time, ConnectAttempts watcher, long now)
     {
         _watcher = watcher;
         Volatile.Write(ref _slowAt, _sweep.After(time, now));
@@ -290,10 +290,4 @@ internal sealed class SessionDeadline : IEvictable, IDisposable
         _stop.Dispose();
         _source.Dispose();
     }
-}
-
-internal interface ISlowPhaseWatcher
-{
-    /// <summary>Called once, on the timer's thread, when a phase of a session is slow. The phase has not reached its time limit yet.</summary>
-    void PhaseIsSlow();
 }

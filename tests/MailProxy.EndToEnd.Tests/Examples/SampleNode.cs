@@ -16,7 +16,7 @@ internal sealed class SampleNode : IAdminNode
 
     public AdminNode Report() => Sample.Of<AdminNode>();
 
-    public AdminSessionPage Sessions(string? user, string? after, int limit) => Sample.Of<AdminSessionPage>();
+    public AdminSessionPage Sessions(string? user, string? after, int limit, AdminSessionFilter filter) => Sample.Of<AdminSessionPage>();
 
     public AdminKicked KickUser(string user) => Sample.Of<AdminKicked>();
 

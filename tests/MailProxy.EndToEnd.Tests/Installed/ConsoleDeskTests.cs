@@ -47,8 +47,12 @@ public sealed class ConsoleDeskTests
             Provider = "ldap",
             Ldap = new
             {
-                Servers = new[] { ldap.Url }, BindDn = SlapdServer.ServiceDn, BindPasswordFile = ldap.PasswordFile, SlapdServer.Base,
-                UserFilter = "(mail={user})", Domains = new[] { "example.org" },
+                Servers = new[] { ldap.Url },
+                BindDn = SlapdServer.ServiceDn,
+                BindPasswordFile = ldap.PasswordFile,
+                SlapdServer.Base,
+                UserFilter = "(mail={user})",
+                Domains = new[] { "example.org" },
             },
         })!;
         await using var cluster = await StartAsync(0, hasOtherStores: true, (config, _) => config["Directory"]?.ReplaceWith(directory.DeepClone()));

@@ -179,10 +179,10 @@ public sealed class PurgeCommandTests
     // Presses Ctrl-C at a command's first note.
     private sealed class StoppingWriter(CancellationTokenSource stop) : StringWriter(CultureInfo.InvariantCulture)
     {
-        public override async Task WriteLineAsync(string? value)
+        public override void WriteLine(string? value)
         {
-            await base.WriteLineAsync(value);
-            await stop.CancelAsync();
+            base.WriteLine(value);
+            stop.Cancel();
         }
     }
 }

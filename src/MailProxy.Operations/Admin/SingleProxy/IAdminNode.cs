@@ -11,10 +11,7 @@ internal interface IAdminNode
     /// <param name="user">The user's name in the directory; null for the sessions of all users.</param>
     /// <param name="after"><see cref="AdminSessionPage.Next"/> of the previous page; null for the first page.</param>
     /// <param name="limit">Maximum number of sessions on the page. The node may return fewer.</param>
-    AdminSessionPage Sessions(string? user, string? after, int limit);
-
-    /// <summary>The same for only some sessions.</summary>
-    AdminSessionPage Sessions(string? user, string? after, int limit, AdminSessionFilter filter) => Sessions(user, after, limit);
+    AdminSessionPage Sessions(string? user, string? after, int limit, AdminSessionFilter filter);
 
     AdminKicked KickUser(string user);
 

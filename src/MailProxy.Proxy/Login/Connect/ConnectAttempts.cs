@@ -12,7 +12,6 @@ namespace MailProxy.Proxy.Login.Connect;
 internal sealed class ConnectAttempts(
     StoreNode node, ServicePort port, IReadOnlyList<StoreCandidate> candidates, string key, LimitOptions limits, SessionDeadline deadline, TimeProvider time,
     StoreHealthMonitor? health, Lateness? lateness)
-    : ISlowPhaseWatcher
 {
     // An attempt to connect to one address of a store gets at least this much time. A round trip around the world takes 0.3 s, and a lost first packet is sent
     // again after 1 s (RFC 6298 2).

@@ -48,8 +48,6 @@ internal sealed class ProxyAdmin(
         };
     }
 
-    public AdminSessionPage Sessions(string? user, string? after, int limit) => Sessions(user, after, limit, new(null, null, null));
-
     public AdminSessionPage Sessions(string? user, string? after, int limit, AdminSessionFilter filter)
     {
         var page = core.Proxy.Sessions.Page(user, after, limit, filter.IsEmpty ? null : new Filter(filter));

@@ -1,7 +1,10 @@
-namespace MailProxy.Transport.Splice;
+using MailProxy.Transport.Splice;
+using Microsoft.AspNetCore.Connections;
+
+namespace MailProxy.Benchmarks.Pump;
 
 /// <summary>Lets callers await the end of a splice (two joined connections). Awaiting costs memory, so use this class only where splices are few.</summary>
-public static class SpliceAwaiting
+internal static class SpliceAwaiting
 {
     /// <summary>
     /// Joins two connections, and returns when the splice has ended. If a peer breaks its connection, the result says so, and there is no exception. Cancelling
