@@ -35,4 +35,43 @@ public sealed class StandbyCheckTests
         Assert.True(exit == (isRefused ? 1 : 0), output);
         Assert.Equal(isRefused, output.Contains(Remedy, StringComparison.Ordinal));
     }
+
+    [Fact]
+    public async Task A_folder_that_the_user_has_renamed_meanwhile_comes_back_under_its_new_name()
+    {
+        await using var rig = await MovedAndRenamedAsync(hasLateMail: false);
+
+        await rig.DoAsync(Move with { Store = "old" });
+
+        Assert.Equal("y z", rig.Old.Bodies(Alice, "Job"));
+        Assert.False(rig.Old.Disk.Has(Alice, "Work"));
+    }
+
+    [Fact]
+    public async Task The_move_refuses_if_a_renamed_folder_has_other_mail_under_the_same_uid()
+    {
+        await using var rig = await MovedAndRenamedAsync(hasLateMail: true);
+
+        Assert.Contains(Remedy, await rig.FailAsync(Move with { Store = "old", DryRun = true }), StringComparison.Ordinal);
+    }
+
+    private static async Task<MoveRig> MovedAndRenamedAsync(bool hasLateMail)
+    {
+        var rig = await StartAsync(Kind.Maildir, Kind.Mdbox);
+        rig.Old.Deliver(Alice, "y", "Work");
+        await rig.DoAsync(Move);
+        rig.New.Deliver(Alice, "z", "Work");
+        rig.New.Expunge(Alice, 1, "Work");
+        if (hasLateMail)
+        {
+            rig.Old.Deliver(Alice, "late", "Work");
+            await rig.DoAsync(new MergeUserRequest { User = Alice, From = "old" });
+        }
+
+        rig.New.Disk[Alice, "Job"] = rig.New.Disk[Alice, "Work"];
+        rig.New.Disk.Delete(Alice, "Work");
+        rig.Old.Meta["spread"] = "standby";
+        await rig.RegisterAsync(rig.Old);
+        return rig;
+    }
 }

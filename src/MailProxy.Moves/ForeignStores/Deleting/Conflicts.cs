@@ -20,7 +20,9 @@ internal sealed record Conflicts(List<Folder> Folders, List<Mail> Mail)
         foreach (var folder in copy.Folders.Where(folder => folder is not { Name: "INBOX", UidNext: <= 1 }))
         {
             var original = OriginalOf(review, folder);
-            var goesWhole = original is null ? !trustsLogs && !IsServersOwn(folder, copy) : !Continues(review, original, folder);
+            var goesWhole = original is null
+                ? !trustsLogs && !IsServersOwn(folder, copy) && !MustBeRenamed(review, folder)
+                : !Continues(review, original, folder);
             if (goesWhole || mustGo?.Invoke(folder) == true)
             {
                 folders.Add(folder);
@@ -65,6 +67,11 @@ internal sealed record Conflicts(List<Folder> Folders, List<Mail> Mail)
         var guids = OriginalOf(review, copy)?.Messages.Where(message => message.Guid != 0).ToDictionary(message => message.Uid, message => message.Guid);
         return copy.Messages.Any(message => message.Guid != 0 && guids?.GetValueOrDefault(message.Uid, message.Guid) is { } live && live != message.Guid);
     }
+
+    // dsync never makes a folder again that the log names as deleted, and a store with a standby must keep that log.
+    private static bool MustBeRenamed(Review review, Folder copy) =>
+        StoreKinds.HasStandby(review.Copy.Account.Node) && review.Live.Node.Candidates[0].Upkeep.Dsync is not null
+        && review.LiveMailbox.Folders.Any(live => live.UidValidity == copy.UidValidity && FolderPlan.CopyOf(live, review.Copy.Mailbox) is null);
 
     // Dovecot makes the folders of its configuration, and parents, by itself.
     private static bool IsServersOwn(Folder folder, Mailbox copy) => folder.UidNext <= 1

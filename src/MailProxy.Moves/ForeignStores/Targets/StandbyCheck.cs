@@ -56,6 +56,14 @@ internal static class StandbyCheck
 
         // A folder that the user has renamed keeps its UIDVALIDITY.
         var wasCopied = review.Copy.Record?.Marks.Find(live) is not null;
-        return wasCopied && !copy.Folders.Any(other => other.UidValidity == live.UidValidity);
+        return wasCopied && !copy.Folders.Any(other => other.UidValidity == live.UidValidity && HasSameUids(review, live, other));
+    }
+
+    // The review has read the contents of a renamed folder at both stores.
+    private static bool HasSameUids(Review review, Folder live, Folder copy)
+    {
+        var copied = review.GoingIn(copy).ToDictionary(mail => mail.Uid, mail => mail.Digest);
+        var common = review.PresentIn(live).Where(mail => mail.Uid < copy.UidNext);
+        return copy.UidNext <= live.UidNext && common.All(mail => copied.TryGetValue(mail.Uid, out var digest) && digest == mail.Digest);
     }
 }
