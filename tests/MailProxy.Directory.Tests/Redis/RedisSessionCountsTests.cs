@@ -57,6 +57,9 @@ public sealed class RedisSessionCountsTests
         Assert.Equal(RedisCap.None, await Enter(one, 1, perUser: 3));
         await server.KillAsync();
         await one.UntilEnteringFailsAsync(2);
+
+        // A node notices an outage only by a request that fails.
+        Assert.Null(await two.Counts.Rates.TakeAsync("messages", Alice, 1));
         await server.StartAsync();
         await one.UntilAsync(together: true);
         await two.UntilAsync(together: true);
