@@ -134,7 +134,7 @@ class Site(contextlib.ExitStack):
             printf 'export {" ".join(["LANG=C", *_TUNING])}\n' >.bashrc
             mkdir -p /run/systemd/system/mailproxy-proxy.service.d
             printf '[Service]\nEnvironment=MAILPROXY__Rehearsal=0s\n' >/run/systemd/system/mailproxy-proxy.service.d/no-warm-up.conf
-            systemctl set-environment {" ".join(_TUNING)}
+            systemctl set-environment LANG=C {" ".join(_TUNING)}
             systemd-run --quiet dropbear -F -R -s""")
 
     def _start_balancer(self) -> None:
