@@ -55,6 +55,18 @@ public sealed class StandbyCheckTests
         Assert.Contains(Remedy, await rig.FailAsync(Move with { Store = "old", DryRun = true }), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Two_messages_that_cannot_be_read_do_not_count_as_the_same()
+    {
+        await using var rig = await MovedAndRenamedAsync(hasLateMail: true);
+        rig.Old.Damaged.Add("late");
+
+        // After the search for damage, which would leave the message behind.
+        rig.Network.Before("old UID FETCH", () => rig.New.Damaged.Add("z"));
+
+        Assert.Contains(Remedy, await rig.FailAsync(Move with { Store = "old", DryRun = true, SkipDamaged = true }), StringComparison.Ordinal);
+    }
+
     private static async Task<MoveRig> MovedAndRenamedAsync(bool hasLateMail)
     {
         var rig = await StartAsync(Kind.Maildir, Kind.Mdbox);

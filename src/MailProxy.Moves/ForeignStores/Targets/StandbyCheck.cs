@@ -59,10 +59,10 @@ internal static class StandbyCheck
         return wasCopied && !copy.Folders.Any(other => other.UidValidity == live.UidValidity && HasSameUids(review, live, other));
     }
 
-    // The review has read the contents of a renamed folder at both stores.
+    // The review has read the contents of a renamed folder at both stores. A message that could not be read equals no other.
     private static bool HasSameUids(Review review, Folder live, Folder copy)
     {
-        var copied = review.GoingIn(copy).ToDictionary(mail => mail.Uid, mail => mail.Digest);
+        var copied = review.GoingIn(copy).Where(mail => mail.Digest != 0).ToDictionary(mail => mail.Uid, mail => mail.Digest);
         var common = review.PresentIn(live).Where(mail => mail.Uid < copy.UidNext);
         return copy.UidNext <= live.UidNext && common.All(mail => copied.TryGetValue(mail.Uid, out var digest) && digest == mail.Digest);
     }
