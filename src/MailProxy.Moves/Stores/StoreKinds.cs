@@ -13,6 +13,9 @@ internal static class StoreKinds
 
     public static bool HasStandby(StoreNode store) => store.Spread == Routing.Failover.Places.ServerSpread.Standby;
 
+    /// <summary>True if another Dovecot reads this store by doveadm's own protocol, and not by IMAP.</summary>
+    public static bool HasDsync(StoreNode store) => store.Candidates[0].Upkeep.Dsync is not null;
+
     public static bool MayHavePublicFolders(StoreNode store) => Of(store) != StoreKind.Reference && HasMailboxes(store);
 
     /// <exception cref="MoveException">Only a copy command can bring mail to this store.</exception>

@@ -70,7 +70,7 @@ internal sealed record Conflicts(List<Folder> Folders, List<Mail> Mail)
 
     // dsync never makes a folder again that the log names as deleted, and a store with a standby must keep that log.
     private static bool MustBeRenamed(Review review, Folder copy) =>
-        StoreKinds.HasStandby(review.Copy.Account.Node) && review.Live.Node.Candidates[0].Upkeep.Dsync is not null
+        StoreKinds.HasStandby(review.Copy.Account.Node) && StoreKinds.HasDsync(review.Live.Node)
         && review.LiveMailbox.Folders.Any(live => live.UidValidity == copy.UidValidity && FolderPlan.CopyOf(live, review.Copy.Mailbox) is null);
 
     // Dovecot makes the folders of its configuration, and parents, by itself.

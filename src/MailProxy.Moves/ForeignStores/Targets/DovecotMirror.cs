@@ -144,7 +144,7 @@ internal sealed class DovecotMirror(
             return true;
         }
 
-        var isFirstByDsync = !_hasSynced && source.Node.Candidates[0].Upkeep.Dsync is not null;
+        var isFirstByDsync = !_hasSynced && StoreKinds.HasDsync(source.Node);
         return CanAdd ? isFirstByDsync && Conflicts.HasOtherGuids(review, copy) : Conflicts.LacksNewMail(review, copy);
     }
 

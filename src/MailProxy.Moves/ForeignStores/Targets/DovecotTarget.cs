@@ -12,8 +12,7 @@ internal sealed class DovecotTarget(
     private Mailbox? _sourceBeforePass;
     private bool _hasRunLast;
 
-    /// <summary>True if the old store is a Dovecot that speaks doveadm's own protocol. Otherwise the new one reads it by IMAP.</summary>
-    public bool IsNative => source.Node.Candidates[0].Upkeep.Dsync is not null;
+    public bool IsNative => StoreKinds.HasDsync(source.Node);
 
     public IReadOnlyList<Script> CopiedScripts { get; private set; } = [];
 
