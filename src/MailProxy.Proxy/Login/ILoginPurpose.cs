@@ -12,6 +12,9 @@ internal interface ILoginPurpose
     /// <summary>Returns why the login must not go on with this credential, or null.</summary>
     FailureReport? FindRefusal(StoreCredential credential) => null;
 
+    /// <summary>Called when the store has accepted the login. Returns false if the user has moved meanwhile, and the login begins again.</summary>
+    bool TryFinish(StoreLogin login) => true;
+
     /// <summary>Has the last word on what a failure at the store means.</summary>
     FailureReport Review(FailureReport report, StoreCredential? sent) => report;
 }

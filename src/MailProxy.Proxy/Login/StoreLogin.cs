@@ -35,6 +35,7 @@ internal sealed class StoreLogin(
     {
         Unrouted,
         Routed,
+        Admitted,
         Connected,
         LoggedIn,
         Failed,
@@ -54,14 +55,40 @@ internal sealed class StoreLogin(
     /// <summary>Returns null if the store has accepted the login.</summary>
     public async ValueTask<FailureReport?> RunAsync()
     {
+        // A method that waits for the network costs a login about a thousand instructions, so connecting has none of its own.
         Step step = Stage.Unrouted;
         while (step.Stage is not (Stage.LoggedIn or Stage.Failed))
         {
-            deadline.OutlastsClient = OutlastsClient && step.Stage == Stage.Connected;
-            step = await NextAsync(step.Stage);
+            switch (step.Stage)
+            {
+                case Stage.Unrouted:
+                    client.Enter(SessionPhase.Routing);
+                    step = await RouteAsync();
+                    break;
+                case Stage.Routed:
+                    client.Enter(SessionPhase.Connecting);
+                    step = _addresses is null ? await TakeTurnAsync() : Stage.Admitted;
+                    break;
+                case Stage.Admitted:
+                    var connected = await services.Connector.ConnectAsync(_addresses!, client, services.Settings.Stores.TellClientAddress);
+                    _store = connected.Value;
+                    step = connected.IsDone ? Stage.Connected : await ServerFailedAsync(connected.Report!, services.Settings.Limits.Hold);
+                    break;
+                case Stage.Connected:
+                    client.Enter(SessionPhase.StoreLogin);
+                    deadline.OutlastsClient = OutlastsClient;
+                    step = await LogInAtStoreAsync();
+                    deadline.OutlastsClient = false;
+                    break;
+            }
+
+            if (step.Stage == Stage.LoggedIn && !purpose.TryFinish(this))
+            {
+                Dispose();
+                step = RouteAgain();
+            }
         }
 
-        deadline.OutlastsClient = false;
         return step.Failure;
     }
 
@@ -83,13 +110,6 @@ internal sealed class StoreLogin(
         EndAttempt();
     }
 
-    /// <summary>Closes the connection, because the user has moved. Returns null if <see cref="RunAsync"/> may be called again.</summary>
-    public FailureReport? CloseAfterMove()
-    {
-        Dispose();
-        return RouteAgain().Failure;
-    }
-
     /// <summary>Closes all that was not handed over.</summary>
     public void Dispose()
     {
@@ -101,22 +121,6 @@ internal sealed class StoreLogin(
         }
 
         EndAttempt();
-    }
-
-    private ValueTask<Step> NextAsync(Stage reached)
-    {
-        switch (reached)
-        {
-            case Stage.Routed:
-                client.Enter(SessionPhase.Connecting);
-                return ConnectAsync();
-            case Stage.Connected:
-                client.Enter(SessionPhase.StoreLogin);
-                return LogInAtStoreAsync();
-            default:
-                client.Enter(SessionPhase.Routing);
-                return RouteAsync();
-        }
     }
 
     // Finds the user's store, and the password or token for it. Waits while the user's logins are on hold.
@@ -156,47 +160,37 @@ internal sealed class StoreLogin(
         return purpose.FindRefusal(_credential!) is { } refusal ? Fail(refusal) : Stage.Routed;
     }
 
-    // Connects to the store's best address. After a failure, connects to the next one.
-    private async ValueTask<Step> ConnectAsync()
+    // Lists the store's addresses, and waits until the store has room for another login.
+    private async ValueTask<Step> TakeTurnAsync()
     {
-        if (_addresses is null)
+        // Limits the login rate at a store that has just come back up, or at a server that takes over another server's users.
+        var home = client.Route!.Store!;
+        var isInTurn = home.Server is null ? !home.Health.IsCalm : client.Route.IsTakenOver(services.Time);
+        _turn = isInTurn ? await services.Returning.EnterAsync(home, client, deadline) : default;
+        if (_turn.IsRefused)
         {
-            // Limits the login rate at a store that has just come back up, or at a server that takes over another server's users.
-            var home = client.Route!.Store!;
-            var isInTurn = home.Server is null ? !home.Health.IsCalm : client.Route.IsTakenOver(services.Time);
-            _turn = isInTurn ? await services.Returning.EnterAsync(home, client, deadline) : default;
-            if (_turn.IsRefused)
-            {
-                return Fail(services.Returning.Refusal(home));
-            }
-
-            var addresses = services.Connector.Begin(home, client.Protocol, user.Name, deadline);
-            if (!addresses.IsDone)
-            {
-                return Fail(addresses.Report!);
-            }
-
-            _addresses = addresses.Value!;
-            _addresses.IsUnproven = purpose.IsPasswordUnchecked && !services.Attempts.Memory.HasLoggedIn(user.Name, client.Client);
-            if (!_addresses.TryTakeTurn() && await _addresses.WaitForTurnAsync(client, HasMoved) is { } busy)
-            {
-                return Fail(busy);
-            }
-
-            if (home.Server is not null)
-            {
-                _addresses.Server = new ServerLogin(services, user.Name, client.DirectoryHome, client.Route, WaitedForServer);
-            }
+            return Fail(services.Returning.Refusal(home));
         }
 
-        var connected = await services.Connector.ConnectAsync(_addresses, client, services.Settings.Stores.TellClientAddress);
-        if (!connected.IsDone)
+        var addresses = services.Connector.Begin(home, client.Protocol, user.Name, deadline);
+        if (!addresses.IsDone)
         {
-            return await ServerFailedAsync(connected.Report!, services.Settings.Limits.Hold);
+            return Fail(addresses.Report!);
         }
 
-        _store = connected.Value;
-        return Stage.Connected;
+        _addresses = addresses.Value!;
+        _addresses.IsUnproven = purpose.IsPasswordUnchecked && !services.Attempts.Memory.HasLoggedIn(user.Name, client.Client);
+        if (!_addresses.TryTakeTurn() && await _addresses.WaitForTurnAsync(client, HasMoved) is { } busy)
+        {
+            return Fail(busy);
+        }
+
+        if (home.Server is not null)
+        {
+            _addresses.Server = new ServerLogin(services, user.Name, client.DirectoryHome, client.Route, WaitedForServer);
+        }
+
+        return Stage.Admitted;
     }
 
     private async ValueTask<Step> LogInAtStoreAsync()

@@ -79,34 +79,18 @@ internal sealed class UserLogin(
         : null;
 
     /// <summary>Returns null if the store has accepted the login, and the session is registered.</summary>
-    public async ValueTask<FailureReport?> LogInAtStoreAsync()
+    public ValueTask<FailureReport?> LogInAtStoreAsync()
     {
         if (_check.Kept is { } kept && TryRegister(kept))
         {
-            return null;
+            return ValueTask.FromResult<FailureReport?>(null);
         }
 
         _check.Dispose();
 
         // Stores delay their refusals. A guesser who leaves when no quick answer comes must be counted too.
         _atStore = new StoreLogin(User, session, this, dialogue, services, deadline) { FirstRoute = _routed, OutlastsClient = IsPasswordUnchecked };
-        while (true)
-        {
-            if (await _atStore.RunAsync() is { } failure)
-            {
-                return failure;
-            }
-
-            if (TryRegister(_atStore))
-            {
-                return null;
-            }
-
-            if (_atStore.CloseAfterMove() is { } restless)
-            {
-                return restless;
-            }
-        }
+        return _atStore.RunAsync();
     }
 
     Outcome<StoreCredential> ILoginPurpose.CredentialFor(StoreNode store, MasterAccount? refused) =>
@@ -117,6 +101,8 @@ internal sealed class UserLogin(
         var isPasswordSent = IsPasswordUnchecked && attempt.Proof is null && credential.IsPassword(attempt.Secret);
         return CredentialCheck.Of(_answer!, isPasswordSent) == CheckedBy.Nobody ? NobodyChecks($"{session.Route!.StoreId} would not get it") : null;
     }
+
+    bool ILoginPurpose.TryFinish(StoreLogin login) => TryRegister(login);
 
     FailureReport ILoginPurpose.Review(FailureReport report, StoreCredential? sent) =>
         DirectoryLogin.Review(Unchecked?.Judge(report) ?? report, User, sent, services.Directory);
