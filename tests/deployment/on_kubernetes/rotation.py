@@ -11,6 +11,7 @@ from rigs.waiting import wait_for
 
 from . import page
 from .surroundings import Surroundings
+from .traffic import Traffic
 
 _NEW = {"master.password": "second-password-of-the-proxies", "doveadm.password": "second-password-of-doveadm", "admin.token": "the-second-token-of-the-admin-api"}
 _TOKENS = {"consul.token": "mailproxy-proxy", "operator.token": "mailproxy-operator"}
@@ -20,12 +21,14 @@ _NOTICE_SECONDS = 30
 
 
 class Rotation:
-    def __init__(self, site: Surroundings) -> None:
+    def __init__(self, site: Surroundings, traffic: Traffic) -> None:
         self.site = site
+        self.traffic = traffic
         self.calls = 0
         self.failures: list[str] = []
         self._old = {name: self._read(name).strip() for name in [*_NEW, *_TOKENS]}
         self._done = threading.Event()
+        self._calling = threading.Lock()
 
     def run(self, users: list[str]) -> None:
         (self.site.page / "client").mkdir()
@@ -59,7 +62,10 @@ class Rotation:
         self.site.change_master_password(_NEW["master.password"])
         self.site.change_dovecots({"doveadm.password": _NEW["doveadm.password"]})
         self.site.certify_stores("stores-ca-2")
-        self.site.reload_dovecots()
+
+        # Dovecot itself drops what is under way at its reload.
+        with self._calling, self.traffic.paused():
+            self.site.reload_dovecots()
         self.site.certify_consul("consul-ca-2")
         self._write("admin.token", f"{_NEW['admin.token']}\n{self._old['admin.token']}\n")
         self._give_client(_NEW["admin.token"], self._read("admin-ca.pem"))
@@ -96,7 +102,8 @@ class Rotation:
     def _call(self) -> None:
         while not self._done.wait(1):
             command = ("user flush", "locate")[self.calls % 2]
-            done = page.attempt(self.site, f"cd client; mailproxy {command} alice@example.org {page.API}")
+            with self._calling:
+                done = page.attempt(self.site, f"cd client; mailproxy {command} alice@example.org {page.API}")
             self.calls += 1
             if done.returncode != 0:
                 self.failures.append(f"{time.strftime('%T')} {command}: {done.stdout}")

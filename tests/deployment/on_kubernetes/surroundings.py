@@ -101,7 +101,17 @@ class Surroundings(Site):
 
     def reload_dovecots(self) -> None:
         for store in STORES:
-            subprocess.run([*self.inside(store), "doveadm", "reload"], check=True)
+            self._reload_dovecot(store)
+
+    def _reload_dovecot(self, store: str) -> None:
+        """doveadm only sends a signal. Dovecot's master logs that, and answers no other command until it has reloaded."""
+        def count_reloads() -> int:
+            return self.read(f"{store}/etc/log").count("SIGHUP received")
+
+        before = count_reloads()
+        subprocess.run([*self.inside(store), "doveadm", "reload"], check=True)
+        wait_for(f"the reload of {store}", lambda: count_reloads() > before)
+        subprocess.run([*self.inside(store), "doveadm", "service", "status"], check=True, stdout=subprocess.DEVNULL)
 
     def start_balancer(self) -> None:
         """As a cloud's, it sends the PROXY protocol header, also in its checks, and follows the service's endpoints."""

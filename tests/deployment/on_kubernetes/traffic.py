@@ -1,4 +1,5 @@
 """Users who log in and get mail through the load balancer all the time."""
+import contextlib
 import imaplib
 import itertools
 import re
@@ -7,7 +8,7 @@ import ssl
 import threading
 import time
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from .surroundings import HOST_NAME, PASSWORD
@@ -24,7 +25,9 @@ class Traffic:
         self.accepted: dict[str, list[int]] = {user: [] for user in users}
         self._tls = ssl.create_default_context(cafile=authority)
         self._stop = threading.Event()
-        self._threads = [threading.Thread(target=self._repeat, args=(step,), daemon=True) for step in (self._log_in, self._send)]
+        self._logging_in, self._sending = threading.Lock(), threading.Lock()
+        work = (self._log_in, self._logging_in), (self._send, self._sending)
+        self._threads = [threading.Thread(target=self._repeat, args=each, daemon=True) for each in work]
 
     def start(self) -> None:
         """Each user first gets a message."""
@@ -38,6 +41,11 @@ class Traffic:
         for thread in self._threads:
             thread.join()
 
+    @contextlib.contextmanager
+    def paused(self) -> Iterator[None]:
+        with self._logging_in, self._sending:
+            yield
+
     def lost_messages(self) -> list[str]:
         """Names each message that got its 250 and is not in its user's INBOX exactly once."""
         lost = []
@@ -48,10 +56,11 @@ class Traffic:
             lost += [f"{user} has message {number} {present[number]} times" for number in accepted if present[number] != 1]
         return lost
 
-    def _repeat(self, step: Callable[[str, int], None]) -> None:
+    def _repeat(self, step: Callable[[str, int], None], busy: threading.Lock) -> None:
         for number, user in enumerate(itertools.cycle(self.users)):
             try:
-                step(user, number)
+                with busy:
+                    step(user, number)
             except (OSError, imaplib.IMAP4.error) as error:
                 self.failures.append(f"{time.strftime('%T')} {step.__name__} of {user}: {error!r}")
             if self._stop.wait(_PAUSE_SECONDS):
