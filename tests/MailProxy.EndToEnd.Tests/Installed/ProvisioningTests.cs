@@ -91,20 +91,20 @@ public sealed class ProvisioningTests
 
         await cluster.Consul.WriteAsync("proxies/.copies/gone", "1");
         await cluster.Consul.WriteAsync("members/gone", "{}");
-        var before = await cluster.Consul.KeysAsync("proxies");
+        string[] ofGone = ["proxies/.known/gone", "proxies/.copies/gone", "members/gone"];
+        string[] ofOthers = [$"proxies/.known/{Public}", "proxies/.known/listed", "proxies/.known/foreign", "proxies/.known/by-hand"];
         (string List, string Refusal)[] mistakes = [("true", "is empty"), ($"echo {Public}; false", "ended with 1"), ("echo other", "lacks every proxy")];
         foreach (var (list, refusal) in mistakes)
         {
             Assert.Contains(refusal, await cluster.CommandAsync(1, "proxies", "prune", "ours", "--list", list), StringComparison.Ordinal);
         }
 
-        Assert.Equal(before, await cluster.Consul.KeysAsync("proxies"));
+        await Assert.AllAsync([.. ofGone, .. ofOthers], async (string key) => Assert.NotEmpty(await cluster.Consul.ReadAsync(key)));
 
         Assert.Equal("gone is forgotten.", (await cluster.CommandAsync(0, "proxies", "prune", "ours", "--list", "echo listed")).Split('\n').First(
             line => line.Contains("forgotten", StringComparison.Ordinal)));
 
-        var left = await cluster.Consul.KeysAsync("proxies") + await cluster.Consul.KeysAsync("members");
-        Assert.DoesNotContain("/gone", left, StringComparison.Ordinal);
-        Assert.All([Public, "listed", "foreign", "by-hand"], name => Assert.Contains($".known/{name}", left, StringComparison.Ordinal));
+        await Assert.AllAsync(ofGone, async key => Assert.Empty(await cluster.Consul.ReadAsync(key)));
+        await Assert.AllAsync(ofOthers, async key => Assert.NotEmpty(await cluster.Consul.ReadAsync(key)));
     }
 }
