@@ -88,6 +88,20 @@ public sealed class TestScriptTests : IDisposable
     }
 
     [Theory]
+    [InlineData("HUP")]
+    [InlineData("INT")]
+    [InlineData("TERM")]
+    public async Task The_tests_get_a_signal_that_their_caller_ignores(string signal)
+    {
+        WriteProgram("signalled", $"kill -{signal} $$");
+
+        var result = await ForeignProgram.RunAsync("sh", [
+            "-c", $"trap '' {signal}; python3 \"$@\"; kill -l $?", "sh", _checkout.File("tests", "tools", "default-signals"), _checkout.File("bin", "signalled")]);
+
+        Assert.Equal($"{signal}\n", result.Output);
+    }
+
+    [Theory]
     [InlineData("--server")]
     [InlineData("NoSuchProject")]
     public async Task A_wrong_argument_is_refused_before_anything_is_done(string argument)
