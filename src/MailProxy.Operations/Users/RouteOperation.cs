@@ -31,8 +31,10 @@ internal static class RouteOperation
             var found = await directory.LookUpAfreshAsync(name, patience.Token);
             if (found.Outcome != LookupOutcome.Found)
             {
-                var hasPins = found.Outcome != LookupOutcome.TemporarilyUnavailable && await IsReadyAsync();
-                throw NotFound(name, found, hasPins ? await FindPinsWithoutEffectAsync(call, directory, [name], patience.Token) : []);
+                var pins = found.Outcome == LookupOutcome.TemporarilyUnavailable
+                    ? []
+                    : await FindPinsWithoutEffectAsync(call, directory, [name], await IsReadyAsync(), patience.Token);
+                throw NotFound(name, found, pins);
             }
 
             var isReady = await IsReadyAsync();
@@ -41,6 +43,7 @@ internal static class RouteOperation
             if (reports is null)
             {
                 await (isReady ? Task.CompletedTask : RoutingReadiness.WaitAsync(routing, Patience, call.Notes, call.Cluster.Time, patience.Token));
+                isReady = true;
                 reports = [.. found.Users.Select(user => RouteInspection.Inspect(routing.Router, cluster.Settings.Stores, user, protocol))];
                 proxies = call.Remarks is null ? [] : await UnreachableStores.AskAsync(call);
             }
@@ -58,7 +61,7 @@ internal static class RouteOperation
 
             if (!isServerOnly && reports.Length > 0)
             {
-                var pins = await FindPinsWithoutEffectAsync(call, directory, [name, .. found.Users.Select(user => user.Name)], patience.Token);
+                var pins = await FindPinsWithoutEffectAsync(call, directory, [name, .. found.Users.Select(user => user.Name)], isReady, patience.Token);
                 reports[0] = reports[0] with { PinsWithoutEffect = pins.Count == 0 ? null : pins };
             }
 
@@ -77,8 +80,15 @@ internal static class RouteOperation
 
     // Only 'mailproxy pins' asks the directory about all pins, and so finds those for a user's other aliases.
     private static async Task<List<string>> FindPinsWithoutEffectAsync(
-        OperationCall call, IDirectoryProvider directory, IEnumerable<string> names, CancellationToken stop)
+        OperationCall call, IDirectoryProvider directory, IEnumerable<string> names, bool hasRoutes, CancellationToken stop)
     {
+        if (!hasRoutes)
+        {
+            await call.Notes.WriteLineAsync(
+                "Pins without effect were not looked for, because Consul has not sent the routes yet. 'mailproxy pins' names them.");
+            return [];
+        }
+
         var meant = names.Select(PinEffect.Decode).SelectMany(name => new[] { name, name.Split('@')[0] }).ToHashSet();
         var keys = (call.Cluster.Routing as RoutingService)?.Pins.Names ?? [];
         var similar = keys.Where(

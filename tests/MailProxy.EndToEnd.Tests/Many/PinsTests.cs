@@ -68,9 +68,18 @@ public sealed class PinsTests
         Assert.Contains($"The pin {idle[1]} has no effect", await cluster.RunAsync(0, "pins"), StringComparison.Ordinal);
         Assert.DoesNotContain("no effect", await cluster.RunAsync(0, "pins", "--no-check"), StringComparison.Ordinal);
 
-        var route = await cluster.RunAsync(0, "route", ManyCluster.NameOf(1));
+        var route = await RouteAsync(0, ManyCluster.NameOf(1));
         Assert.Equal(idle[1..3], idle.Where(key => route.Contains($"The pin {key} has no effect", StringComparison.Ordinal)));
-        Assert.Contains($"The pin {idle[0]} has no effect", await cluster.RunAsync(1, "route", idle[0]), StringComparison.Ordinal);
+        Assert.Contains($"The pin {idle[0]} has no effect", await RouteAsync(1, idle[0]), StringComparison.Ordinal);
+
+        // On a busy machine, the command may answer before it has loaded the pins.
+        async Task<string> RouteAsync(int exit, string name)
+        {
+            var output = "";
+            await Eventually.TrueAsync(
+                async () => !(output = await cluster.RunAsync(exit, "route", name)).Contains("were not looked for", StringComparison.Ordinal), () => output);
+            return output;
+        }
     }
 
     [Theory]

@@ -42,6 +42,7 @@ public sealed class ConsulAwayTests(DevClusterFixture cluster)
         Assert.Equal(0, await route.ExitAsync());
         Assert.Contains(Away, route.Output, StringComparison.Ordinal);
         Assert.Contains($"{user} by imap: store-2", route.Output, StringComparison.Ordinal);
+        Assert.Contains("Pins without effect were not looked for", route.Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -57,7 +57,17 @@ public sealed class RouteCommandTests : IAsyncLifetime
         Assert.Contains("no route", text, StringComparison.Ordinal);
         Assert.Contains("store-99, which is not listed", text, StringComparison.Ordinal);
         (exit, text) = await RunAsync("bob@elsewhere.example");
-        Assert.Equal((1, "The domain of 'bob@elsewhere.example' is not served here."), (exit, text));
+        Assert.Equal((1, "The domain of 'bob@elsewhere.example' is not served here."), (exit, text.Split('\n')[^1]));
+    }
+
+    [Fact]
+    public async Task Without_consul_an_unknown_name_is_told_that_no_pin_was_checked()
+    {
+        var (exit, text) = await RunCommandAsync("", ["route", "nobody@example.org", "--set", "Consul:Address=127.0.0.1:1"]);
+
+        Assert.Equal(1, exit);
+        Assert.Contains("There is no user or alias 'nobody@example.org'.", text, StringComparison.Ordinal);
+        Assert.Contains("Pins without effect were not looked for", text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -155,7 +155,7 @@ public sealed class UserWhyTests : IAsyncLifetime
         await using (var route = MailProxyProcess.Start("route", "carol@example.org", "--config", Config))
         {
             Assert.Equal(1, await route.ExitAsync());
-            Assert.StartsWith("carol@example.org by imap: store-1. logins are refused: the account is disabled", route.Output, StringComparison.Ordinal);
+            Assert.StartsWith("carol@example.org by imap: store-1. logins are refused: the account is disabled", route.StandardOutput, StringComparison.Ordinal);
         }
 
         await using (var test =
